@@ -52,7 +52,7 @@ const table = {
   'series-limit': {
     class: 'obstacle',
     text: 'the node keeps no more series',
-    remedy: 'Publish fewer custom series with shorter labels, or raise `STARLING_SERIES_LIMIT` up to 2000.',
+    remedy: 'Publish fewer custom series with shorter labels. If `STARLING_SERIES_LIMIT` is below 2000, raise it.',
   },
   'series-room': {
     class: 'obstacle',
@@ -174,7 +174,8 @@ const table = {
   'app-metrics-invalid': {
     class: 'obstacle',
     text: 'a line of the page is left out',
-    remedy: 'Correct the line, or name the wanted metrics after the port in `starling.metrics`.',
+    remedy:
+      'Correct the line, or name the wanted metrics after the port in `starling.metrics`. Several workers must share their totals.',
   },
   'app-metrics-limit': {
     class: 'obstacle',

@@ -17,7 +17,8 @@ const day = 24 * hour;
 export function threeDigits(value: number): string {
   if (value === 0) return '0';
   const magnitude = Math.floor(Math.log10(Math.abs(Number(value.toPrecision(3)))));
-  return value.toFixed(Math.min(6, Math.max(0, 2 - magnitude)));
+  // A value below a billionth is mostly the rounding error of a sum.
+  return magnitude < -9 ? '0' : value.toFixed(Math.max(0, 2 - magnitude));
 }
 
 /** Whole numbers are usually counts: decimals would suggest a precision that they do not have. */

@@ -1,7 +1,8 @@
 /** The answers about series as text, for the API, the web UI and the terminal. */
 import { csvCell } from './csv.js';
 import { groupBy } from './group-by.js';
-import type { SeriesLine, SeriesMachines, SeriesResponse } from './routes/series.js';
+import { formatTimestamp } from './quantities.js';
+import type { IncompleteSpan, SeriesLine, SeriesMachines, SeriesResponse } from './routes/series.js';
 
 const maxNamedMachines = 5;
 
@@ -15,7 +16,8 @@ export function titledLines({ lines, rest, metric, by }: SeriesResponse): Series
 }
 
 /**
- * Returns a table with a row for each step and a column for each line.
+ * Returns a table with a row for each step and a column for each line. If values are lacking, a last column `incomplete`
+ * names the machines in each row that is affected.
  * @param isTrimmed whether the rows begin at the first value
  */
 export function seriesCsv(response: SeriesResponse, isTrimmed: boolean = false): string {
@@ -23,18 +25,65 @@ export function seriesCsv(response: SeriesResponse, isTrimmed: boolean = false):
   const fromMs = Date.parse(response.from);
   const rows = (lines[0]?.values ?? []).map((_, step) => lines.map(({ values }) => values[step] ?? null));
   const first = isTrimmed ? rows.findIndex((row) => row.some((value) => value !== null)) : 0;
-  const texts = rows.map((row, step) => [new Date(fromMs + 1_000 * response.stepSeconds * step).toISOString(), ...row]);
-  const header = ['time', ...lines.map(({ name }) => csvCell(name))];
+  const { incomplete = [] } = response;
+  const texts = rows.map((row, step) => {
+    const atMs = fromMs + 1_000 * response.stepSeconds * step;
+    const lacking = incomplete.filter((span) => includesTime(span, atMs));
+    const remark = lacking.length === 0 ? '' : csvCell(describeByReason(lacking).join(', '));
+    return [new Date(atMs).toISOString(), ...row, ...(incomplete.length === 0 ? [] : [remark])];
+  });
+  const header = [
+    'time',
+    ...lines.map(({ name }) => csvCell(name)),
+    ...(incomplete.length === 0 ? [] : ['incomplete']),
+  ];
   return [header, ...texts.slice(Math.max(0, first))].map((cells) => `${cells.join(',')}\n`).join('');
 }
 
+export function includesTime({ from, to }: IncompleteSpan, atMs: number): boolean {
+  return Date.parse(from) <= atMs && atMs < Date.parse(to);
+}
+
+const reasonTexts: ReadonlyMap<string, string> = new Map([
+  ['gone', 'not running'],
+  ['old-release', 'a release before 0.7.0'],
+  ['busy', 'too many questions; try again in a moment'],
+  ['other-unit', 'the metric has another unit there'],
+  ['partial', 'a line may lack values that the rest includes'],
+  ['no-store', 'no files for series; see starling doctor'],
+  ['not-measured', 'not measured'],
+  ['limit', 'some series are left out; see starling doctor'],
+  ['removed', 'removed from the network with its series'],
+  ['not-asked', 'not asked'],
+]);
+
 function describeReason(reason: string): string {
-  if (reason === 'gone') return 'not running';
-  if (reason === 'old-release') return 'a release before 0.7.0';
-  if (reason === 'busy') return 'too many questions; try again in a moment';
-  if (reason === 'other-unit') return 'the metric has another unit there';
-  if (reason === 'partial') return 'a line may lack values that the rest includes';
-  return reason === 'no-store' ? 'no files for series; see starling doctor' : 'no answer in time';
+  return reasonTexts.get(reason) ?? 'no answer in time';
+}
+
+function listMachines(machines: readonly { readonly name: string }[]): string {
+  const names = [...new Set(machines.map(({ name }) => name || 'further machines'))];
+  const more = names.length > maxNamedMachines ? ` and ${names.length - maxNamedMachines} more` : '';
+  return names.slice(0, maxNamedMachines).join(', ') + more;
+}
+
+function describeByReason(spans: readonly IncompleteSpan[]): string[] {
+  return [...groupBy(spans, ({ reason }) => reason)].map(
+    ([reason, group]) => `${listMachines(group)} (${describeReason(reason)})`,
+  );
+}
+
+/** Returns the sentences that belong below a chart: what it lacks, and whether it adds up values of unknown meaning. */
+export function describeFlaws({ machines, incomplete = [], metric, lines, rest }: SeriesResponse): string[] {
+  const ofAnswered = incomplete.filter(({ reason }) => ['not-measured', 'limit', 'removed'].includes(reason));
+  const sentences = [...groupBy(ofAnswered, ({ reason }) => reason).values()].map((spans) => {
+    const from = formatTimestamp(Math.min(...spans.map((span) => Date.parse(span.from))));
+    const to = formatTimestamp(Math.max(...spans.map((span) => Date.parse(span.to))));
+    return `Incomplete between ${from} and ${to}: ${describeByReason(spans).join()}.`;
+  });
+  const isGuessed = metric.isMeaningUnknown === true && [...lines, rest].some((line) => (line?.series ?? 0) > 1);
+  const guess = `A line adds up several series, but the name ${metric.name} does not tell whether that is right. Choose the sum or the mean.`;
+  return [...describeMissingMachines(machines), ...sentences, ...(isGuessed ? [guess] : [])];
 }
 
 /** Returns one sentence for each reason why machines are missing from an answer. A complete answer has no sentence. */
@@ -42,10 +91,8 @@ export function describeMissingMachines({ unanswered, notAsked }: SeriesMachines
   const groups = groupBy(unanswered, ({ reason, isFilledIn }) => `${reason} ${isFilledIn}`);
   const sentences = [...groups.values()].map((group) => {
     const { reason = '', isFilledIn = false } = group[0] ?? {};
-    const names = group.slice(0, maxNamedMachines).map(({ name }) => name);
-    const more = group.length > names.length ? ` and ${group.length - names.length} more` : '';
     const start = isFilledIn ? 'From the replicated history' : reason === 'partial' ? 'Incomplete' : 'Missing';
-    return `${start}: ${names.join(', ')}${more} (${describeReason(reason)}).`;
+    return `${start}: ${listMachines(group)} (${describeReason(reason)}).`;
   });
   return notAsked === 0
     ? sentences

@@ -67,6 +67,7 @@ import {
 } from '../../../services/features/src/members/revocations/record.js';
 import { stallsFile } from '../../../services/features/src/members/presence/stall-watch.js';
 import { decodeSilence, encodeSilence, silencesKind } from '../../../services/features/src/alerting/silences/record.js';
+import { removedMachinesFile } from '../../../services/features/src/past/series/removed-machines.js';
 import { storedIncidents } from './incidents-sample.js';
 import { keptEvidence, note } from './report-samples.js';
 import { seriesSample } from './series-sample.js';
@@ -470,6 +471,9 @@ export const samples: Readonly<Record<string, Sample>> = {
     seedList,
   ),
   'series-0': seriesSample,
+  'removed-machines.json': textSample(JSON.stringify, (text) => parseState(removedMachinesFile, text), [
+    { name: 'web-2', untilMs: timeMs },
+  ]),
   'stalls.json': textSample(JSON.stringify, (text) => parseState(stallsFile, text), [
     { atMs: timeMs, durationMs: 4_200 },
   ]),

@@ -79,7 +79,7 @@ function storeOf(all: readonly MadeUpSeries[]): SeriesStore {
   };
   const file = { idleMinutesOf: () => 0 };
   const series = new Set(all.map((one) => ({ ...one, id: metricId(one.entry), latest: {}, file })));
-  return { opened: Promise.resolve(), capacity: 200, series, read } as unknown as SeriesStore;
+  return { opened: Promise.resolve(), capacity: 200, series, read, cutAtMs: () => 0 } as unknown as SeriesStore;
 }
 
 export function seriesHandlersOf(

@@ -54,12 +54,12 @@ it('the question of a chart becomes a rule, with the threshold in the unit of th
   const choice = { direction, threshold: thresholdOf(typed, scale), overMinutes: 5, isCritical: false };
   expect(ruleFieldsOf(metric, { where, machines: ['db-1'], labels: ['service'] }, choice)).toEqual({
     metric: metric.name,
-    where: { service: ['shop/*', 'a,b'] },
+    where: { service: ['shop/*', 'a,b'], 'starling.replica': ['*'] },
     on: { name: ['db-1'] },
     above: 500 * 2 ** 20,
     over: '5m',
     optional: true,
-    text: 'Memory: {service} is at {value}',
+    text: 'Memory: {starling.replica} is at {value}',
   });
   expect(thresholdOf(7, scaleOf('system.cpu.utilization', '1', 0.5))).toBe(0.07);
 });

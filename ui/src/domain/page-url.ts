@@ -39,6 +39,8 @@ export interface PageState {
   readonly filter: string | null;
   readonly on: string | null;
   readonly statistic: 'max' | null;
+  /** How the series of a line combine; null: as is usual for the metric. */
+  readonly combine: 'sum' | 'mean' | null;
   readonly sort: Sort;
   readonly search: string;
   /** The gateway target whose view is shown; null: the designated one. */
@@ -79,7 +81,7 @@ function parsePage(text: (name: string) => string): PageName | null {
 
 function parseChart(
   fields: URLSearchParams,
-): Pick<PageState, 'metric' | 'by' | 'filter' | 'on' | 'statistic' | 'range' | 'zoom'> {
+): Pick<PageState, 'metric' | 'by' | 'filter' | 'on' | 'statistic' | 'combine' | 'range' | 'zoom'> {
   // Not shortened, because ids and filters with attributes are long.
   const whole = (name: string): string | null => fields.get(name) || null;
   return {
@@ -88,6 +90,7 @@ function parseChart(
     filter: whole('filter'),
     on: whole('on'),
     statistic: whole('statistic') === 'max' ? 'max' : null,
+    combine: (['sum', 'mean'] as const).find((name) => name === whole('combine')) ?? null,
     range: chartRangeNames.find((name) => name === whole('range')) ?? null,
     zoom: parsePeriod(whole('zoom') ?? ''),
   };
@@ -134,6 +137,7 @@ export function formatQuery({ pastMs, sort, ...state }: PageState): string {
     filter: state.filter,
     on: state.on,
     statistic: state.statistic,
+    combine: state.combine,
     zoom: state.zoom && `${formatTime(state.zoom.fromMs)}..${formatTime(state.zoom.toMs)}`,
     namespace: state.namespace,
     when: state.incident === null ? null : state.when,

@@ -6,6 +6,8 @@ import {
   patternsOf,
   printedUnit,
   readFilter,
+  replicaLabel,
+  replicaNumberLabel,
   type RuleFields,
   type RuleSetting,
   type SeriesMetricInfo,
@@ -74,7 +76,9 @@ export function proposeThreshold(
 /** Returns the labels that a question selects, as the `where` of a rule. */
 export function whereOf({ metric, filter = '' }: AlertQuestion): Record<string, string[]> {
   const conditions = [splitMetricId(metric).filter, filter].map(readFilter);
-  return patternsOf(conditions.flatMap((read) => (read.ok ? read.value : [])));
+  return patternsOf(
+    conditions.flatMap((read) => (read.ok ? read.value : [])).filter(({ label }) => label !== replicaNumberLabel),
+  );
 }
 
 /** @param labels the labels that all selected series have, which the message then names */
@@ -87,7 +91,12 @@ export function ruleFieldsOf(
   },
   { direction, threshold, overMinutes, isCritical }: AlertChoice,
 ): RuleFields {
-  const { where, machines, labels } = selection;
+  const { machines } = selection;
+  // The total of a machine depends on how many pods of a service run there, so the rule evaluates each replica.
+  const where = selection.labels.includes('service') ? { ...selection.where, [replicaLabel]: ['*'] } : selection.where;
+  const labels = selection.labels.flatMap((label) =>
+    label === replicaNumberLabel ? [] : label === 'service' ? replicaLabel : label,
+  );
   const subject = labels.length === 0 ? title : `${title}: ${labels.map((label) => `{${label}}`).join(' ')}`;
   return {
     metric: name,

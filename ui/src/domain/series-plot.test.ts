@@ -2,7 +2,7 @@ import type { Change, SeriesResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { changesOfChart } from './chart-changes.js';
 import { chartsOf } from './machine-charts.js';
-import { datedSeries, plotOfSeries, seriesOfChart, stackedValues } from './series-plot.js';
+import { changeOf, datedSeries, plotOfSeries, seriesOfChart, stackedValues } from './series-plot.js';
 import { questionOf, questionsOfChart, serviceMemory, valuesInFilter, withLabel } from './series-question.js';
 
 const fromMs = Date.UTC(2027, 0, 1);
@@ -35,6 +35,18 @@ it('only the parts of a sum are stacked, and not while the chart has a threshold
   const averaged = { metric: { ...response.metric, combine: 'mean' } } as const;
   const plots = [plotOf({}), plotOf({ by: 'machine' }), plotOf(averaged), plotOf({}, 4)];
   expect(plots.map(({ isStacked }) => isStacked)).toEqual([true, false, false, false]);
+});
+
+it('a time that lacks a machine is shaded, and no change is computed across it', () => {
+  const lackingUntil = (minutes: number) => ({
+    incomplete: [
+      { name: 'web-2', reason: 'removed', from: response.from, to: new Date(fromMs + minutes * 60_000).toISOString() },
+    ],
+  });
+  expect(plotOf(lackingUntil(2)).bands).toMatchObject([{ fromMs, toMs: fromMs + 120_000, label: 'Incomplete' }]);
+  expect(changeOf([113, 113, 231], { ...response, ...lackingUntil(2) })).toBeNull();
+  // A machine that is lacking at both ends does not distort the change of the other machines.
+  expect([plotOf(lackingUntil(3)).bands, changeOf([1, 2, 4], { ...response, ...lackingUntil(3) })]).toEqual([[], 3]);
 });
 
 it('a chart of services marks only the changes of the services that it draws', () => {

@@ -1,5 +1,12 @@
 /** Turns the answer of the machines into the content of a chart. */
-import { isRatio, type MetricInfo, printable, type SeriesResponse, titledLines } from '@starling/contract';
+import {
+  includesTime,
+  isRatio,
+  type MetricInfo,
+  printable,
+  type SeriesResponse,
+  titledLines,
+} from '@starling/contract';
 import type { PlotBand, PlotContent, PlotLine, PlotTick } from './chart-content.js';
 import type { Chart } from './machine-charts.js';
 import { checkUp, lineNameOf } from './series-question.js';
@@ -50,7 +57,8 @@ export function plotOfSeries({ response, period, fromMs }: DatedSeries, title: s
   const known = lines.flatMap(({ values }) => values).filter((value) => value !== null);
   const timesMs = timesOf({ fromMs, stepMs: 1_000 * stepSeconds, values: (response.lines[0] ?? rest)?.values ?? [] });
   // A threshold applies to each line, so a stack would seem to cross it.
-  const addsUp = metric.combine === 'sum' && by !== 'machine' && response.statistic === 'mean';
+  const addsUp =
+    metric.combine === 'sum' && metric.isMeaningUnknown !== true && by !== 'machine' && response.statistic === 'mean';
   return {
     ...emptyPlot(title),
     chart: chartOf(response, title),
@@ -59,9 +67,40 @@ export function plotOfSeries({ response, period, fromMs }: DatedSeries, title: s
     lines,
     isStacked: addsUp && lines.length > 1 && marks.threshold === null && known.every((value) => value >= 0),
     thresholds: marks.threshold === null ? [] : [marks.threshold],
-    bands: marks.bands.filter((band) => band.toMs >= period.fromMs && band.fromMs <= period.toMs),
+    bands: [...marks.bands, ...incompleteBandsOf(response, fromMs)].filter(
+      (band) => band.toMs >= period.fromMs && band.fromMs <= period.toMs,
+    ),
     ticks: marks.ticks.filter(({ atMs }) => atMs >= period.fromMs && atMs <= period.toMs),
   };
+}
+
+/** Shades the steps that lack values. A machine that is lacking throughout is only named below the chart. */
+function incompleteBandsOf(response: SeriesResponse, fromMs: number): PlotBand[] {
+  const stepMs = 1_000 * response.stepSeconds;
+  const drawn = response.lines.map(({ values }) => values);
+  const lacking = (drawn[0] ?? []).map((_, step) =>
+    drawn.some((values) => values[step] !== null) ? lackingAt(response, step) : null,
+  );
+  const known = lacking.filter((machines) => machines !== null);
+  const bands: PlotBand[] = [];
+  lacking.forEach((machines, step) => {
+    if (machines === null || machines.every((machine) => known.every((others) => others.includes(machine)))) return;
+    const startMs = fromMs + step * stepMs;
+    const earlier = bands.at(-1)?.toMs === startMs ? bands.pop() : undefined;
+    bands.push({
+      fromMs: earlier?.fromMs ?? startMs,
+      toMs: startMs + stepMs,
+      colour: '--line-rest',
+      label: 'Incomplete',
+    });
+  });
+  return bands;
+}
+
+/** Returns the names of the machines whose values a step lacks. */
+function lackingAt({ incomplete = [], from, stepSeconds }: SeriesResponse, step: number): string[] {
+  const atMs = Date.parse(from) + 1_000 * stepSeconds * step;
+  return [...new Set(incomplete.filter((span) => includesTime(span, atMs)).map(({ name }) => name))].sort();
 }
 
 function chartOf({ metric }: SeriesResponse, title: string): Chart {
@@ -88,11 +127,23 @@ export function summaryKindOf({ metric, statistic }: SeriesResponse): SummaryKin
   return metric.combine === 'sum' && !metric.unit.endsWith('/s') ? 'Change' : 'Mean';
 }
 
-export function summarize(values: PlotLine['values'], kind: SummaryKind): number | null {
+/**
+ * Returns by how much a line has grown, or null if its two ends lack different machines. A line that begins or ends within
+ * the chart has only a part of its value in that step, so its next step counts.
+ */
+export function changeOf(values: PlotLine['values'], response: SeriesResponse): number | null {
+  const first = values.findIndex((value) => value !== null);
+  const last = values.map((value) => value !== null).lastIndexOf(true);
+  const isLong = last - first > 2;
+  const start = isLong && first > 0 && values[first + 1] !== null ? first + 1 : first;
+  const end = isLong && last < values.length - 2 && values[last - 1] !== null ? last - 1 : last;
+  if (first === -1 || String(lackingAt(response, start)) !== String(lackingAt(response, end))) return null;
+  return (values[end] ?? 0) - (values[start] ?? 0);
+}
+
+export function summarize(values: PlotLine['values'], kind: Exclude<SummaryKind, 'Change'>): number | null {
   const known = values.filter((value) => value !== null);
-  const [first] = known;
-  if (first === undefined) return null;
-  if (kind === 'Change') return (known.at(-1) ?? first) - first;
+  if (known.length === 0) return null;
   return kind === 'Peak' ? Math.max(...known) : known.reduce((sum, value) => sum + value) / known.length;
 }
 

@@ -1,19 +1,20 @@
 /** What a chart asks the machines, and how the address of the page "Metrics" states that question. */
 import type { ListedSeriesMetric, MetricInfo } from '@starling/contract';
-import { groupBy } from '@starling/contract';
+import { eachSeries, groupBy } from '@starling/contract';
 import type { Chart } from './machine-charts.js';
 import type { PageState } from './page-url.js';
 
-/** The fields of `/v1/series/values`, without the time. An empty `filter` or `node` selects everything. */
+/** The fields of `/v1/series/values`, without the time. An empty field leaves the choice to the node. */
 export interface SeriesQuestion {
   readonly metric: string;
   readonly by: string;
   readonly filter: string;
   readonly node: string;
   readonly statistic: 'mean' | 'max';
+  readonly combine: 'sum' | 'mean' | '';
 }
 
-export type ChartAddress = Pick<PageState, 'metric' | 'by' | 'filter' | 'on' | 'statistic'>;
+export type ChartAddress = Pick<PageState, 'metric' | 'by' | 'filter' | 'on' | 'statistic' | 'combine'>;
 
 export const serviceCpu = 'starling.service.cpu.time';
 export const serviceMemory = 'starling.service.memory.usage';
@@ -27,28 +28,39 @@ export function usualGroupingOf(metric: string): string {
   return Object.entries(labelsByPrefix).find(([prefix]) => metric.startsWith(prefix))?.[1] ?? 'machine';
 }
 
+/** A gauge of unknown meaning opens with a line for each series, and the metric of an application with a line for each service. */
+export function firstGroupingOf({ name, labels, isMeaningUnknown }: ListedSeriesMetric): string {
+  if (isMeaningUnknown === true) return eachSeries;
+  return labels.some((label) => label.name === 'service') ? 'service' : usualGroupingOf(name);
+}
+
 export function questionOf(metric: string, fields: Partial<SeriesQuestion> = {}): SeriesQuestion {
-  return { metric, by: usualGroupingOf(metric), filter: '', node: '', statistic: 'mean', ...fields };
+  return { metric, by: usualGroupingOf(metric), filter: '', node: '', statistic: 'mean', combine: '', ...fields };
 }
 
 /** The address may have the id of a metric, such as `system.disk.io{disk.io.direction="read"}`, as released links do. */
-export function questionOfAddress(metricId: string, { by, filter, on, statistic }: ChartAddress): SeriesQuestion {
+export function questionOfAddress(
+  metricId: string,
+  { by, filter, on, statistic, combine }: ChartAddress,
+): SeriesQuestion {
   const [, metric = '', labels = ''] = /^([^{(\s]*)(?:\{(.*)\})?/s.exec(metricId) ?? [];
   return questionOf(metric, {
     ...(by !== null && { by }),
     filter: [labels, filter].filter(Boolean).join(','),
     node: on ?? '',
     statistic: statistic ?? 'mean',
+    combine: combine ?? '',
   });
 }
 
-export function addressOfQuestion({ metric, by, filter, node, statistic }: SeriesQuestion): ChartAddress {
+export function addressOfQuestion({ metric, by, filter, node, statistic, combine }: SeriesQuestion): ChartAddress {
   return {
     metric,
     by: by === usualGroupingOf(metric) ? null : by,
     filter: filter || null,
     on: node || null,
     statistic: statistic === 'max' ? statistic : null,
+    combine: combine || null,
   };
 }
 
@@ -81,12 +93,16 @@ export function groupingOfLabel(label: string): string {
 }
 
 /** Returns the chart of a metric that a search has found. If the search has matched values of a label, only these are drawn. */
-export function questionOfMatch({ name, labels }: ListedSeriesMetric, search: string): SeriesQuestion {
+export function questionOfMatch(metric: ListedSeriesMetric, search: string): SeriesQuestion {
+  const { name, labels } = metric;
   const words = search.toLowerCase().split(/\s+/).filter(Boolean);
   const isMatched = (value: string): boolean =>
     words.some((word) => value.toLowerCase().includes(word) && !name.toLowerCase().includes(word));
   const label = labels.find(({ values }) => values.length > 0 && values.length <= 8 && values.every(isMatched));
-  return questionOf(name, { filter: label === undefined ? '' : filterOf(label.name, label.values) });
+  return questionOf(name, {
+    by: firstGroupingOf(metric),
+    filter: label === undefined ? '' : filterOf(label.name, label.values),
+  });
 }
 
 /** Returns one question for each metric in a chart of a machine. Each series of the answer is a line of its own. */

@@ -11,7 +11,7 @@ import { vitalNames } from '../domain/vitals.js';
 export type Theme = 'auto' | ColourScheme;
 
 const themeKey = 'starling.theme';
-const noChart: ChartAddress = { metric: null, by: null, filter: null, on: null, statistic: null };
+const noChart: ChartAddress = { metric: null, by: null, filter: null, on: null, statistic: null, combine: null };
 
 function storedTheme(): Theme {
   try {

@@ -45,11 +45,12 @@ export const history = defineCommand({
     },
     by: {
       value: 'label',
-      help: 'ask the machines, and draw a line for each `machine`, each value of a label, all `labels`, or `none`',
+      help: 'ask the machines, and draw a line for each `machine`, each value of a label, all `labels`, `machine,labels`, or `none`',
     },
     filter: { value: 'labels', help: 'ask the machines for the series with these labels, such as service=shop/*' },
     until: { value: 'time', help: 'ask the machines for a period that ended this long ago, or at this time' },
     max: { help: 'ask the machines for the maximum of each step, instead of the mean' },
+    combine: { value: 'how', help: 'ask the machines for the `sum` or the `mean` of the series in a line' },
     limit: { value: 'count', help: 'ask the machines for this many lines beside the rest; 8 by default, at most 20' },
     points: { value: 'count', help: 'ask the machines for at most this many steps; 400 by default, at most 1500' },
     list: { help: 'list the metrics of which the machines keep a past' },
@@ -64,10 +65,20 @@ export const history = defineCommand({
     const from = flags.since ? readSince(flags.since, events ? 7 : 366) : undefined;
     const to = flags.until ? readSince(flags.until, 366, Date.now(), '--until') : undefined;
     const isList = flags.list || search !== undefined;
-    const shapesChart = flags.max || [by, to, limit, points].some((value) => value !== undefined);
+    const shapesChart = flags.max || [by, to, limit, points, flags.combine].some((value) => value !== undefined);
     checkFlags({ ...flags, isList, shapesChart });
     const api = await ApiClient.open(flags);
-    const request = { metric: metric || defaultMetric, node, filter, by, from, to, points, limit };
+    const request = {
+      metric: metric || defaultMetric,
+      node,
+      filter,
+      by,
+      from,
+      to,
+      points,
+      limit,
+      combine: readCombination(flags.combine),
+    };
     const askMachines = () => api.ask('getSeries', { ...request, statistic: flags.max ? 'max' : 'mean' });
     if (events) {
       const answer = await api.ask('listEvents', { node: node || undefined, from });
@@ -84,6 +95,12 @@ export const history = defineCommand({
     return commandExitCodes.done;
   },
 });
+
+/** @throws UsageError */
+function readCombination(text: string | undefined): 'sum' | 'mean' | undefined {
+  if (text === undefined || text === 'sum' || text === 'mean') return text;
+  throw new UsageError('--combine takes sum or mean.');
+}
 
 type CheckedFlags = Readonly<
   Record<'events' | 'json' | 'csv' | 'trim' | 'isList' | 'shapesChart', boolean> &

@@ -1,10 +1,11 @@
 /** Prints what the machines answer about their own series, for `starling history`. */
 import {
+  describeFlaws,
   describeMissingMachines,
+  isTimestamp,
   printable,
   seriesCsv,
   type SeriesListResponse,
-  type SeriesMachines,
   type SeriesResponse,
   titledLines,
 } from '@starling/contract';
@@ -19,23 +20,29 @@ export function printSeries(answer: SeriesResponse, output: Readonly<Record<'jso
     answer,
     output.csv ? seriesCsv(answer, output.trim) : formatSeries(answer, process.stdout.columns),
   );
-  // A table has no place for the remarks.
-  if (output.csv) process.stderr.write(remarksOn(answer.machines).trimStart());
+  // A table has no place for sentences.
+  if (output.csv) process.stderr.write(paragraphOf(describeFlaws(answer)).trimStart());
 }
 
-function remarksOn(machines: SeriesMachines): string {
-  const sentences = describeMissingMachines(machines);
+function paragraphOf(sentences: readonly string[]): string {
   return sentences.length === 0 ? '' : `\n${sentences.map((sentence) => `${printable(sentence)}\n`).join('')}`;
 }
 
 export function formatSeries(answer: SeriesResponse, terminalColumns?: number): string {
-  const { metric, statistic, machines } = answer;
+  const { metric, statistic } = answer;
+  const remarks = paragraphOf(describeFlaws(answer));
   const lines = titledLines(answer);
   if (lines.length === 0)
-    return `No series of ${printable(metric.name)} has a value in this period. \`starling history --list\` shows the metrics.\n${remarksOn(machines)}`;
+    return `${describeEmptyChart(metric)} \`starling history --list\` shows the metrics.\n${remarks}`;
   const rows = lines.map(({ name, values }) => ({ title: name, metric, means: values, maxima: values }));
   const subject = statistic === 'max' ? `${metric.title}, maxima,` : metric.title;
-  return drawCharts({ ...answer, subject, rows, hasOneScale: true }, terminalColumns) + remarksOn(machines);
+  return drawCharts({ ...answer, subject, rows, hasOneScale: true }, terminalColumns) + remarks;
+}
+
+function describeEmptyChart({ name }: SeriesResponse['metric']): string {
+  return isTimestamp(Date.now() / 1_000, 's', name)
+    ? `${printable(name)} is a time, and times are not charted. A rule with "measure: age" can watch it.`
+    : `No series of ${printable(name)} has a value in this period.`;
 }
 
 export function formatSeriesList({ metrics, hasMore, machines }: SeriesListResponse): string {
@@ -49,5 +56,5 @@ export function formatSeriesList({ metrics, hasMore, machines }: SeriesListRespo
   ]);
   const more = hasMore ? ['Further metrics are left out. Name some words with --search.'] : [];
   const text = [...(rows.length === 0 ? ['No metric matches.'] : rows), ...more].map((row) => `${printable(row)}\n`);
-  return text.join('') + remarksOn(machines);
+  return text.join('') + paragraphOf(describeMissingMachines(machines));
 }

@@ -32,12 +32,21 @@ const combine = {
   description: 'How several series become one line. By default, shares and times average, and other values add up',
 } as const;
 
-const metric = object({
+const metricFields = {
   name: { type: 'string', description: 'Such as `starling.service.memory.usage`' },
   title: { type: 'string', description: 'For people; the name, if the metric has no title' },
   unit: { type: 'string', description: 'UCUM unit. A counter is given by its rate, in its unit per second' },
-  combine,
-});
+  combine: {
+    type: 'string',
+    enum: ['sum', 'mean', 'max'],
+    description: 'How several series become one line. `max` is for metrics that are maxima themselves',
+  },
+  isMeaningUnknown: {
+    type: 'boolean',
+    description: 'True if the name and the unit do not tell whether the series add up, and the request does not either',
+  },
+} as const;
+const metric = object(metricFields, ['isMeaningUnknown']);
 
 const label = object({
   name: { type: 'string', description: 'Such as `service`' },
@@ -45,12 +54,15 @@ const label = object({
   hasMore: { type: 'boolean', description: 'True if values were left out' },
 });
 
-const listedMetric = object({
-  ...metric.properties,
-  labels: { type: 'array', items: label },
-  machines: { type: 'integer', description: 'The number of machines that have the metric' },
-  series: { type: 'integer', description: 'The number of matching series on these machines' },
-});
+const listedMetric = object(
+  {
+    ...metric.properties,
+    labels: { type: 'array', items: label },
+    machines: { type: 'integer', description: 'The number of machines that have the metric' },
+    series: { type: 'integer', description: 'The number of matching series on these machines' },
+  },
+  ['isMeaningUnknown'],
+);
 
 const listResponse = object({
   asOf,
@@ -76,24 +88,44 @@ const line = object(
   ['node'],
 );
 
-const valuesResponse = object({
-  asOf,
-  metric,
-  by: { type: 'string', description: 'As in the request' },
-  statistic: { type: 'string', enum: ['mean', 'max'] },
-  from: { type: 'string', format: 'date-time', description: 'Start of the first step' },
-  stepSeconds: { type: 'number' },
-  lines: { type: 'array', items: line, description: 'The largest first; empty if no series matches' },
-  rest: {
-    anyOf: [object({ series: seriesCount, values }), { type: 'null' }],
-    description: 'All other matching series as one line; null if there are none',
+const incompleteSpan = object({
+  name: { type: 'string', description: 'The name of the machine whose values are lacking; empty for `not-asked`' },
+  reason: {
+    type: 'string',
+    description:
+      '`not-measured`: the node did not run, or a source gave no value. `limit`: series were left out, because of a limit or a replica that cannot be read. `removed`: the machine has left the network with its series. `not-asked`: there are more machines than one question reaches. Any other value is the reason of an unanswered machine',
   },
-  machines,
+  from: { type: 'string', format: 'date-time' },
+  to: { type: 'string', format: 'date-time' },
 });
+
+const valuesResponse = object(
+  {
+    asOf,
+    metric,
+    by: { type: 'string', description: 'As in the request' },
+    statistic: { type: 'string', enum: ['mean', 'max'] },
+    from: { type: 'string', format: 'date-time', description: 'Start of the first step' },
+    stepSeconds: { type: 'number' },
+    lines: { type: 'array', items: line, description: 'The largest first; empty if no series matches' },
+    rest: {
+      anyOf: [object({ series: seriesCount, values }), { type: 'null' }],
+      description: 'All other matching series as one line; null if there are none',
+    },
+    machines,
+    incomplete: {
+      type: 'array',
+      items: incompleteSpan,
+      description: 'The steps whose values may lack a machine or a series, at most 256 spans. Absent before 0.8.0',
+    },
+  },
+  ['incomplete'],
+);
 
 export type SeriesListResponse = FromSchema<typeof listResponse>;
 export type SeriesResponse = FromSchema<typeof valuesResponse>;
 export type SeriesMachines = FromSchema<typeof machines>;
+export type IncompleteSpan = FromSchema<typeof incompleteSpan>;
 export type SeriesLine = FromSchema<typeof line>;
 export type SeriesMetricInfo = FromSchema<typeof metric>;
 export type ListedSeriesMetric = FromSchema<typeof listedMetric>;
@@ -128,7 +160,7 @@ export const getSeries = {
     by: {
       type: 'string',
       description:
-        'What gets a line: `machine` (default), the name of a label, `labels` for each combination of labels, or `none` for one line. Write `label:machine` for a label that has one of these names',
+        'What gets a line: `machine` (default), the name of a label, `labels` for each combination of labels, `machine,labels` for each series, or `none` for one line. Write `label:machine` for a label that has one of these names',
     },
     from: queries.history.from,
     to: queries.history.to,

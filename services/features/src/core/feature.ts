@@ -32,7 +32,7 @@ import type { ClientSettings, ReceiverTransport } from './receiver-transport.js'
 import type { RecordKind } from '../records/record-kind.js';
 import type { ExceptionSwitch } from './exceptions.js';
 import type { BlockStorage } from './block-storage.js';
-import type { RecordedValue, SeriesReading } from './series.js';
+import type { MeasurementGaps, RecordedValue, ReplicaValue, SeriesMetric, SeriesReading } from './series.js';
 import type { SeedList } from './seed-list.js';
 import type { Machine } from '../platform/machine/machine.js';
 import type { Probes } from '../platform/probes/probes.js';
@@ -272,6 +272,8 @@ export interface KnownPast {
     range: { readonly fromMs: number; readonly stepMs: number; readonly steps: number },
     only: { readonly node: NodeId; readonly metric: string },
   ): Promise<readonly HistorySeries[]>;
+  /** Returns the series of a metric of which this node keeps a past, including the series that have ended. */
+  storedSeries?(metric: string): readonly SeriesMetric[];
   /** Returns the results of a check from about the last two hours; nothing for an unknown check. */
   checkResults(name: string): Promise<readonly CheckResult[]>;
 }
@@ -299,6 +301,8 @@ export interface Reading {
    * missing.
    */
   readonly isUnmeasurable?: boolean;
+  /** Returns the values that `value` combines, for a rule that evaluates each replica. */
+  readonly replicas?: (() => readonly ReplicaValue[]) | undefined;
 }
 
 /**
@@ -356,7 +360,9 @@ export interface RunningFeature {
    */
   readonly series?: () => readonly SeriesReading[];
   /** Called with what the recorder has made of each measurement. The values are valid only during the call. */
-  readonly onRecorded?: (values: readonly RecordedValue[], isComplete: boolean) => void;
+  readonly onRecorded?: (values: readonly RecordedValue[], isComplete: boolean, gaps?: MeasurementGaps) => void;
+  /** Returns the series of a metric of which this node keeps a past. */
+  readonly storedSeries?: (metric: string) => readonly SeriesMetric[];
   /**
    * Returns an explanation to append to the text of one of this machine's conditions, such as the process that caused it.
    * The hook is called repeatedly while the condition fires, and `hasBegun` is true in the first call.

@@ -4,7 +4,8 @@
  */
 import { metricId } from '@starling/gossip';
 import { isOfApplication } from './application-source.js';
-import { machineSource, type RecordedValue, type SeriesMetric } from './series.js';
+import { Increase } from './increase.js';
+import { machineSource, type MeasurementGaps, type RecordedValue, type SeriesMetric } from './series.js';
 
 /** A reading of a collector, or of the hook `series`. */
 interface RecorderInput {
@@ -14,32 +15,43 @@ interface RecorderInput {
   readonly sources?: readonly string[] | undefined;
   /** The rank that the collectors give to a reading (host/metrics/reading.ts). */
   readonly rank?: string;
+  readonly isCut?: boolean;
 }
 
 type Writable<Value> = { -readonly [Key in keyof Value]: Value[Key] };
 
 interface Tracked extends Writable<RecordedValue> {
-  /** The last reading, which is the total of a counter, and its monotonic time. */
-  reading: number;
+  /** Null for a gauge. */
+  readonly increase: Increase | null;
+  /** The monotonic times of the last reading, and of the last reading with a value. */
+  seenAtMs: number;
   readAtMs: number;
 }
 
-/** The recorder forgets a series that has had no value for this time. */
+/** The recorder forgets a series that has had no reading for this time. */
 const forgetMs = 10 * 60_000;
 /** An application with an id in a label has 500 new series with each page. So a crowded recorder forgets its series sooner. */
 const crowded = { series: 6_000, forgetMs: 30_000 } as const;
 
 export class SeriesRecorder {
+  /** What the last measurement lacked. */
+  gaps: MeasurementGaps = { unknown: [], cutMetrics: new Set() };
   readonly #series = new Map<string, Tracked>();
   #sweptAtMs = 0;
 
   /** Returns the values of one measurement. They are valid until the next call. */
   measure(readings: readonly RecorderInput[], monotonicMs: number): RecordedValue[] {
     const values: RecordedValue[] = [];
+    const unknown: RecordedValue[] = [];
+    const cutMetrics = new Set<string>();
     for (const reading of readings) {
-      const series = this.#update(reading, monotonicMs);
-      if (series !== undefined) values.push(series);
+      // The reading of an application is only for the rules. The hook `series` gives the same series with its source.
+      if (reading.rank === 'application') continue;
+      const series = this.#track(reading, monotonicMs);
+      (update(series, reading.value, monotonicMs) ? values : unknown).push(series);
+      if (reading.isCut === true) cutMetrics.add(reading.metric.name);
     }
+    this.gaps = { unknown, cutMetrics };
     this.#sweep(monotonicMs);
     return values;
   }
@@ -53,51 +65,50 @@ export class SeriesRecorder {
     const soonestMs = this.size > crowded.series ? crowded.forgetMs : forgetMs;
     if (nowMs - this.#sweptAtMs < soonestMs) return;
     this.#sweptAtMs = nowMs;
-    for (const [id, { readAtMs, source }] of this.#series)
-      if (nowMs - readAtMs > (isOfApplication([source]) ? soonestMs : forgetMs)) this.#series.delete(id);
+    for (const [id, { seenAtMs, source }] of this.#series)
+      if (nowMs - seenAtMs > (isOfApplication([source]) ? soonestMs : forgetMs)) this.#series.delete(id);
   }
 
-  #update(input: RecorderInput, nowMs: number): Tracked | undefined {
-    const { metric, value } = input;
-    // The reading of an application is only for the rules. The hook `series` gives the same series with its source.
-    if (value === undefined || !Number.isFinite(value) || input.rank === 'application') return undefined;
+  #track(input: RecorderInput, nowMs: number): Tracked {
+    const { metric } = input;
     const id = metricId(metric);
-    const isCounter = metric.type === 'counter';
-    const series = this.#series.get(id);
+    let series = this.#series.get(id);
     if (series?.metric.unit !== metric.unit || series.metric.type !== metric.type) {
-      const added = trackedOf(id, input, value, nowMs);
-      this.#series.set(id, added);
-      // A rate needs an earlier total.
-      return isCounter ? undefined : added;
+      series = trackedOf(id, input);
+      this.#series.set(id, series);
     }
-    const seconds = (nowMs - series.readAtMs) / 1_000;
-    const increase = value - series.reading;
-    series.reading = value;
-    series.readAtMs = nowMs;
-    if (isCounter && (increase < 0 || seconds <= 0)) return undefined;
-    series.value = isCounter ? increase / seconds : value;
-    series.seconds = Math.max(seconds, 0.001);
+    series.seenAtMs = nowMs;
     series.isPrivate = input.rank === 'local';
     return series;
   }
 }
 
-function trackedOf(
-  id: string,
-  { metric, source, sources, rank }: RecorderInput,
-  value: number,
-  nowMs: number,
-): Tracked {
-  const isOfUser = rank === 'user' || rank === 'job';
+/** Returns true if the series has a new value. */
+function update(series: Tracked, value: number | undefined, nowMs: number): boolean {
+  if (value === undefined || !Number.isFinite(value)) return false;
+  const elapsedMs = nowMs - series.readAtMs;
+  const isFirst = elapsedMs > forgetMs;
+  const increase = series.increase?.next(value);
+  series.readAtMs = nowMs;
+  series.seconds = isFirst ? 1 : Math.max(elapsedMs / 1_000, 0.001);
+  // A rate needs an earlier total.
+  if (increase !== undefined && (isFirst || elapsedMs <= 0)) return false;
+  series.value = increase === undefined ? value : increase / series.seconds;
+  return true;
+}
+
+function trackedOf(id: string, { metric, source, sources, rank }: RecorderInput): Tracked {
+  const isOfUser = rank === 'user' || rank === 'job' || rank === 'derived';
   return {
     id,
     metric,
     unit: metric.type === 'counter' ? `${metric.unit}/s` : metric.unit,
     source: source ?? (isOfUser ? (sources?.[0] ?? rank) : machineSource),
-    isPrivate: rank === 'local',
-    value,
+    isPrivate: false,
+    value: Number.NaN,
     seconds: 1,
-    reading: value,
-    readAtMs: nowMs,
+    increase: metric.type === 'counter' ? new Increase('program') : null,
+    seenAtMs: 0,
+    readAtMs: Number.NEGATIVE_INFINITY,
   };
 }

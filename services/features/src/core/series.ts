@@ -1,12 +1,12 @@
 /** What a feature hands to the recorder through its hook `series`. The node keeps a year of each series (past/series). */
 import type { MetricDefinition } from '@starling/gossip';
 
-export interface SeriesMetric extends Pick<MetricDefinition, 'name' | 'attributes' | 'unit' | 'type'> {
-  /**
-   * True if the value is zero while the series is absent, as for the memory or the requests of a service. A workload that
-   * moves to another machine then does not count twice in the mean of that hour or day.
-   */
-  readonly isZeroWhenAbsent?: boolean;
+export type SeriesMetric = Pick<MetricDefinition, 'name' | 'attributes' | 'unit' | 'type'>;
+
+/** The part that one container or pod has in a series. */
+export interface ReplicaValue {
+  readonly name: string;
+  readonly value: number | undefined;
 }
 
 export interface SeriesReading {
@@ -15,10 +15,17 @@ export interface SeriesReading {
    * workload, and not its pod. Reuse this object between calls, since the recorder caches its id.
    */
   readonly metric: SeriesMetric;
-  /** The present value of a gauge, or the total of a counter, whose rate is recorded. Undefined while it is unknown. */
+  /**
+   * The present value of a gauge, or the total of a counter, whose rate is recorded. Undefined while it is unknown, which
+   * a chart marks. A series without a reading does not exist at that moment, and adds nothing to a sum.
+   */
   readonly value: number | undefined;
   /** Sources share the room of the store evenly when it is full. Examples are `services`, `sites` and `app shop/api`. */
   readonly source: string;
+  /** Returns the values that `value` combines, for a rule that evaluates each replica. */
+  readonly replicas?: () => readonly ReplicaValue[];
+  /** True if the source has left out other series of this metric, as beyond a limit. */
+  readonly isCut?: boolean;
 }
 
 /** The source of the metrics of the collectors. */
@@ -43,4 +50,12 @@ export interface RecordedValue extends MeasuredValue {
   readonly source: string;
   /** True for a series that only the rules of this node may see. */
   readonly isPrivate: boolean;
+}
+
+/** What one measurement lacks. */
+export interface MeasurementGaps {
+  /** The series that exist, but have no value. Their `value` is outdated. */
+  readonly unknown: readonly RecordedValue[];
+  /** The names of the metrics of which a source has left out series. */
+  readonly cutMetrics: ReadonlySet<string>;
 }

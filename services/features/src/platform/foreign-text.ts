@@ -1,6 +1,6 @@
 /**
  * The one gate through which foreign text enters a record, which every member and every chat can read. Foreign text is a
- * log line, an error page, or the path of a file or a site (paths.ts).
+ * log line, an error page, the path of a file or a site (paths.ts), or a label of an application (labels.ts).
  *
  * `quoteForeignText` works by an allow-list, in two steps. First, values are dropped by their place (values.ts). Then each
  * remaining word must be a plain word, an identifier, a code or a short number (words.ts). Where a value is likely, as
@@ -18,6 +18,7 @@ import { gap, introducesName, withoutValues } from './foreign-text/values.js';
 import { isCommonWord } from './foreign-text/vocabulary.js';
 import { isExceptionName, mayQuote, type Place } from './foreign-text/words.js';
 
+export { quoteLabel } from './foreign-text/labels.js';
 export { quoteFilePath, quoteSitePath } from './foreign-text/paths.js';
 export { withoutAddresses };
 

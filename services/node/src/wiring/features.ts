@@ -76,7 +76,7 @@ export class RunningFeatures {
     const series = isComplete ? this.#running.flatMap((feature) => feature.series?.() ?? []) : [];
     for (const feature of this.#running) feature.onReadings?.(readings, isComplete, series);
     const values = this.#recorder.measure([...readings, ...series], monotonicMs);
-    for (const feature of this.#running) feature.onRecorded?.(values, isComplete);
+    for (const feature of this.#running) feature.onRecorded?.(values, isComplete, this.#recorder.gaps);
   }
 
   onEvent(event: EngineEvent, now: Now): void {
@@ -133,6 +133,7 @@ function featureContext(
       graph: () => findings.lastGraph,
       incidents: () => view.incidents(findings.incidents()),
       history: (range, only) => view.history(range, only),
+      storedSeries: (metric) => running.flatMap(({ storedSeries }) => storedSeries?.(metric) ?? []),
       checkResults: (check) => Promise.resolve(running.flatMap(({ checkResults }) => checkResults?.(check) ?? [])),
     },
     exceptions: findings.exceptions,

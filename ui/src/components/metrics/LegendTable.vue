@@ -1,19 +1,22 @@
 <script setup lang="ts">
 /** The legend of a large chart: each line with its value at the cursor, and with its change or its mean. */
 import { computed } from 'vue';
+import type { SeriesResponse } from '@starling/contract';
 import { legendOf, type PlotContent } from '../../domain/chart-content.js';
 import { formatQuantity, formatSince } from '../../domain/format.js';
-import { summarize, type SummaryKind } from '../../domain/series-plot.js';
+import { changeOf, summarize, summaryKindOf } from '../../domain/series-plot.js';
 import { pageTimeMs } from '../../stores/clock.js';
 
-const props = defineProps<{ content: PlotContent; cursorMs: number | null; summary: SummaryKind }>();
+const props = defineProps<{ content: PlotContent; cursorMs: number | null; response: SeriesResponse }>();
+const summary = computed(() => summaryKindOf(props.response));
 
 const rows = computed(() => {
   const { chart, lines } = props.content;
   const format = (value: number | null): string => formatQuantity(value, chart.unit, chart.name);
   return legendOf(props.content, props.cursorMs).map(({ label, colour, value, oldAtMs }, i) => {
-    const total = summarize(lines[i]?.values ?? [], props.summary);
-    const sign = props.summary === 'Change' && total !== null && total > 0 ? '+' : '';
+    const values = lines[i]?.values ?? [];
+    const total = summary.value === 'Change' ? changeOf(values, props.response) : summarize(values, summary.value);
+    const sign = summary.value === 'Change' && total !== null && total > 0 ? '+' : '';
     const note = oldAtMs === null ? '' : `until ${formatSince(oldAtMs, pageTimeMs())}`;
     return { label, colour, note, value: format(value), total: i < lines.length ? sign + format(total) : '' };
   });

@@ -1,11 +1,12 @@
 <script setup lang="ts">
 /** The menus that choose what a chart shows: the metric, what gets a line, the machines, and the labels. */
 import { computed } from 'vue';
-import { compareNames, type ListedSeriesMetric, printable } from '@starling/contract';
+import { compareNames, eachSeries, type ListedSeriesMetric, printable } from '@starling/contract';
 import { printedUnit } from '../../domain/format.js';
 import { groupMetrics } from '../../domain/metric-groups.js';
 import { nameOf, selectorOfNode } from '../../domain/network-view.js';
 import {
+  firstGroupingOf,
   groupingOfLabel,
   questionOf,
   type SeriesQuestion,
@@ -37,11 +38,21 @@ const metricChoices = computed(() => {
     note: printable(printedUnit(unit, name)),
   }));
 });
-const labels = computed(() => props.metrics.find(({ name }) => name === props.question.metric)?.labels ?? []);
+const listed = computed(() => props.metrics.find(({ name }) => name === props.question.metric));
+const labels = computed(() => listed.value?.labels ?? []);
+const combination = computed(() => props.question.combine || (listed.value?.combine ?? ''));
+/** Starling knows how its own metrics combine, and a line of one series combines nothing. */
+const offersCombination = computed(
+  () =>
+    !/^(?:starling|system)\./.test(props.question.metric) &&
+    props.question.by !== eachSeries &&
+    (listed.value?.series ?? 0) > 1,
+);
 const groupings = computed(() => [
   { value: 'machine', text: 'machine' },
   ...labels.value.map(({ name }) => ({ value: groupingOfLabel(name), text: shortNameOf(name) })),
   ...(labels.value.length > 1 || props.question.by === 'labels' ? [{ value: 'labels', text: 'all labels' }] : []),
+  { value: eachSeries, text: 'series' },
   { value: 'none', text: 'nothing' },
 ]);
 const labelMenus = computed(() =>
@@ -69,6 +80,11 @@ const machines = steadyComputed(() => {
 });
 const machine = computed(() => machines.value.find(({ id, value }) => [id, value].includes(props.question.node)));
 
+function chooseMetric(name: string): void {
+  const metric = props.metrics.find((other) => other.name === name);
+  emit('choose', questionOf(name, { node: props.question.node, ...(metric && { by: firstGroupingOf(metric) }) }));
+}
+
 function chooseValue(label: string, choice: string): void {
   change({ filter: withLabel(props.question.filter, label, choice === all ? null : (JSON.parse(choice) as string)) });
 }
@@ -80,7 +96,7 @@ function chooseValue(label: string, choice: string): void {
     title="Metric"
     :choices="metricChoices"
     :selected="question.metric"
-    @choose="(metric) => emit('choose', questionOf(metric, { node: question.node }))"
+    @choose="chooseMetric"
   >
     <strong class="truncate">{{ title }}</strong>
   </ChoiceMenu>
@@ -116,6 +132,17 @@ function chooseValue(label: string, choice: string): void {
   >
     <span class="secondary">{{ shortNameOf(menu.name) }}</span> <strong class="truncate">{{ menu.text }}</strong>
   </ChoiceMenu>
+  <div v-if="offersCombination" class="segments" role="group" aria-label="How the series of a line combine">
+    <button
+      v-for="(text, combine) in { sum: 'Sum', mean: 'Average' }"
+      :key="combine"
+      type="button"
+      :aria-pressed="combination === combine"
+      @click="change({ combine })"
+    >
+      {{ text }}
+    </button>
+  </div>
   <div class="segments" role="group" aria-label="Value of each step">
     <button
       v-for="(text, statistic) in { mean: 'Mean', max: 'Peak' }"

@@ -4,12 +4,12 @@
  * screen, and names the machines that did not answer. A small chart links to the page "Metrics", which has a large chart.
  */
 import { computed, ref, useTemplateRef } from 'vue';
-import { type Change, describeMissingMachines, printable, type SeriesResponse } from '@starling/contract';
+import { type Change, describeFlaws, printable, type SeriesResponse } from '@starling/contract';
 import { useElementVisibility } from '@vueuse/core';
 import { ticksOf } from '../../domain/chart-changes.js';
 import type { PlotBand } from '../../domain/chart-content.js';
 import { formatQuantity, formatSince } from '../../domain/format.js';
-import { emptyPlot, plotOfSeries, summarize, summaryKindOf } from '../../domain/series-plot.js';
+import { emptyPlot, plotOfSeries, summarize } from '../../domain/series-plot.js';
 import { addressOfQuestion, type SeriesQuestion } from '../../domain/series-question.js';
 import type { Period } from '../../domain/view-history.js';
 import { pageTimeMs } from '../../stores/clock.js';
@@ -61,7 +61,7 @@ const content = computed(() => {
     ticks: ticksOf(props.changesOf?.(dated.value.response) ?? []),
   });
 });
-const missing = computed(() => (dated.value ? describeMissingMachines(dated.value.response.machines) : []));
+const missing = computed(() => (dated.value ? describeFlaws(dated.value.response) : []));
 const isAbsent = computed(
   () => props.isOptional && dated.value !== null && content.value.lines.length + missing.value.length === 0,
 );
@@ -109,7 +109,7 @@ const moment = computed(() =>
         </div>
       </template>
       <template v-if="isLarge && dated !== null && content.lines.length > 0" #legend>
-        <LegendTable :content="content" :cursor-ms="cursorMs" :summary="summaryKindOf(dated.response)" />
+        <LegendTable :content="content" :cursor-ms="cursorMs" :response="dated.response" />
         <button v-if="dated.response.rest && !showsMost" type="button" class="link more" @click="showsMost = true">
           Show more lines
         </button>

@@ -4,6 +4,7 @@ import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
 import { ClockSteps } from '../../platform/clock-steps.js';
 import { kindOf } from '../finding-kinds.js';
 import type { Reading } from '../feature.js';
+import { Total } from '../increase.js';
 import { Latch } from './latch.js';
 import type { Condition, NamedFacts } from './record.js';
 import type { Measure, Rule } from './rules.js';
@@ -44,6 +45,7 @@ export class Judgement {
   /** Detects jumps of the system clock since the alert fired. Null if no alert has fired since the process started. */
   #clockSteps: ClockSteps | null = null;
   #newest = 0;
+  readonly #total = new Total('program');
   /**
    * True if the rule was edited after the series last violated the threshold. If the condition ends now, the reason may be
    * the edit instead of a recovery.
@@ -123,11 +125,11 @@ export class Judgement {
 
   #record(value: number, atMs: number): TimeWindow {
     const isGrowth = this.metric.type === 'counter' && (this.#measure === 'rate' || this.#measure === 'increase');
-    if (isGrowth && value < this.#newest) this.#window?.resetCounter();
+    const point = isGrowth ? (this.#total.next(value) ?? value) : value;
     this.#newest = value;
     if (this.#overSeconds === Number.POSITIVE_INFINITY) this.#baseline = Math.min(this.#baseline ?? value, value);
-    if (this.#window === null) this.#window = new TimeWindow(this.#overSeconds, value, atMs);
-    else this.#window.add(value, atMs);
+    if (this.#window === null) this.#window = new TimeWindow(this.#overSeconds, point, atMs);
+    else this.#window.add(point, atMs);
     return this.#window;
   }
 

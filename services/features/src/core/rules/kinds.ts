@@ -107,8 +107,9 @@ export const conditionKinds: FindingKinds = {
   },
   'rule-unmatched': {
     class: 'monitoring',
-    phrases: ['has a rule that matches nothing', 'have rules that match nothing'],
-    meaning: 'A rule matches no series on any node that has the rule.',
+    phrases: ['matches nothing', 'match nothing'],
+    meaning:
+      'A rule matches no series on any node that has the rule. The series of a service or a site that has run before still count.',
     advice: 'Compare the metric and `where` of the rule with the output of `starling rules`.',
   },
   'more-conditions': {

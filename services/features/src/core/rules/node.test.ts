@@ -20,6 +20,7 @@ async function start(rules: string | null) {
     log: { info: () => {}, warn: () => {} },
     isIdle: () => true,
     policy: () => null,
+    past: {},
     network: { record: () => undefined },
     explanations: () => [],
     publish: (kind: unknown, value: unknown) => published.set(kind, value),

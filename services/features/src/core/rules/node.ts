@@ -248,7 +248,11 @@ class OwnConditions {
   }
 
   #summarize({ monotonicMs }: Now): void {
-    const summaries = summarizeRules(this.#monitor.rules, this.#metrics);
+    const summaries = summarizeRules(
+      this.#monitor.rules,
+      this.#metrics,
+      (metric) => this.#context.past.storedSeries?.(metric) ?? [],
+    );
     const before = this.#summaries;
     const outline = ({ rules }: RuleSummaries): object => rules.map((one) => ({ ...one, series: one.series > 0 }));
     const isDue = monotonicMs - this.#summarizedAtMs >= countIntervalMs;

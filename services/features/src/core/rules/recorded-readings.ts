@@ -15,9 +15,10 @@ export function recordedReadings(series: readonly SeriesReading[], rules: Rules)
   const named = new Set(Object.values(rules).map(({ metric }) => metric));
   return series
     .filter(({ metric }) => named.has(metric.name))
-    .map(({ metric, value }) => ({
+    .map(({ metric, value, replicas }) => ({
       metric: definitionOf(metric),
       value,
+      replicas,
       sources,
       ...(value === undefined && { reason }),
     }));

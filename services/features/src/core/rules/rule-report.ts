@@ -3,6 +3,7 @@ import { type NodeStatus, type RuleInfo } from '@starling/contract';
 import { metricId, type MetricDefinition } from '@starling/gossip';
 import { suggestName } from '@starling/runtime';
 import { ruleOf } from './overflow.js';
+import { findRestingSeries, type StoredSeriesOf } from './resting-series.js';
 import { mismatchSeparator, type RuleSummaries } from './rules-record.js';
 import { type AttributeFilter, defaultRules, type Rule, type Rules } from './rules.js';
 import { attributeOf, findUnusedPatterns } from './selection.js';
@@ -51,6 +52,15 @@ export function describeMismatch({ metric: name, where = {} }: Rule, metrics: re
   return `there is no metric ${name}${twin === undefined ? suggestName(name, names) : `; did you mean ${twin}?`}`;
 }
 
+function describeUnmatched(
+  rule: Rule,
+  matched: readonly MetricDefinition[],
+  metrics: readonly MetricDefinition[],
+): string {
+  if (matched.length === 0) return describeMismatch(rule, metrics);
+  return describeUnusedPatterns(findUnusedPatterns(rule.where ?? {}, matched)).join(mismatchSeparator);
+}
+
 function describeUnusedPatterns(patterns: readonly string[]): string[] {
   return patterns.map((pattern) => `no series has ${pattern}`);
 }
@@ -68,15 +78,22 @@ function stemOf(name: string): string {
  * Summarizes this node's rules for other nodes. The list may be truncated, so rules that match nothing come first, then
  * the user's other rules, then the default rules.
  */
-export function summarizeRules(rules: readonly WatchedRule[], metrics: readonly MetricDefinition[]): RuleSummaries {
-  const summaries = rules.map(({ name, rule, series, isUnmatched, unusedPatterns }) => ({
-    name,
-    definition: rule === defaults.get(name) ? '' : describeRule(rule),
-    series: series.filter(({ judgement }) => judgement.rule !== rule.fallback).length,
-    mismatch: isUnmatched
-      ? describeUnusedPatterns(unusedPatterns).join(mismatchSeparator) || describeMismatch(rule, metrics)
-      : '',
-  }));
+export function summarizeRules(
+  rules: readonly WatchedRule[],
+  metrics: readonly MetricDefinition[],
+  storedSeriesOf: StoredSeriesOf = (): [] => [],
+): RuleSummaries {
+  const summaries = rules.map(({ name, rule, series, isUnmatched }) => {
+    const definition = rule === defaults.get(name) ? '' : describeRule(rule);
+    const own = series
+      .filter(({ judgement }) => judgement.rule !== rule.fallback)
+      .map(({ judgement }) => judgement.metric);
+    // Resting series also count before the rule has settled, or the other nodes would report the rule after each restart.
+    const mayRest = rule.expectsValues === true && (isUnmatched || own.length === 0);
+    const matched = mayRest ? [...own, ...findRestingSeries(rule, metrics, storedSeriesOf)] : own;
+    const mismatch = isUnmatched ? describeUnmatched(rule, matched, metrics) : '';
+    return { name, definition, series: own.length || matched.length, mismatch };
+  });
   summaries.sort(
     (a, b) =>
       Number(a.mismatch === '') - Number(b.mismatch === '') ||

@@ -1,6 +1,7 @@
 /**
  * Finds mistakes in a rule, such as a misspelled attribute, that show only when the rule is compared with real series.
  */
+import { replicaLabel } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
 import { suggestName } from '@starling/runtime';
 import type { Rule, Rules } from './rules.js';
@@ -24,8 +25,12 @@ export function findSeriesDoubts(rules: Rules, metrics: readonly MetricDefinitio
   return doubtsByRule;
 }
 
-function describeUnknownAttributes({ text, except = {} }: Rule, series: readonly MetricDefinition[]): string[] {
+function describeUnknownAttributes(
+  { text, where = {}, except = {} }: Rule,
+  series: readonly MetricDefinition[],
+): string[] {
   const isAttribute = (key: string): boolean =>
+    (Object.hasOwn(where, replicaLabel) && attributeOf({ [replicaLabel]: '' }, key) !== undefined) ||
     series.some(({ attributes }) => attributeOf(attributes, key) !== undefined);
   const attributeNames = Object.keys(series[0]?.attributes ?? {}).map((name) => name.replace(/.*\./, ''));
   const doubts: string[] = [];

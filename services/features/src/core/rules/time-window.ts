@@ -8,7 +8,7 @@ const minPauseMs = 150_000;
 
 interface Point {
   readonly atMs: number;
-  value: number;
+  readonly value: number;
   /**
    * The time-weighted sum of the values since the previous data point. Each point stores its own sum instead of a
    * running total, because one huge value would ruin the precision of a running total for ever.
@@ -50,15 +50,6 @@ export class TimeWindow {
     if (isPause) this.#points = [this.#newest];
     else if (atMs - (this.#points.at(-1) as Point).atMs >= this.#lengthMs / maxPoints) this.#points.push(this.#newest);
     while (this.#points.length > 1 && (this.#points[1] as Point).atMs <= atMs - this.#lengthMs) this.#points.shift();
-  }
-
-  /**
-   * Call this when the counter has restarted from 0. All stored values are shifted so that the newest becomes 0, which
-   * keeps the increase measured so far.
-   */
-  resetCounter(): void {
-    const { value } = this.#newest;
-    for (const point of this.#allPoints) point.value -= value;
   }
 
   /** True once the collected values span the whole length of the sliding window. */

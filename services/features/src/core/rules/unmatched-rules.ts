@@ -1,21 +1,21 @@
 /**
  * Reports rules that match no metric series on any node. A rule that matches on only some nodes is fine, because
- * different kinds of machines often share one rules file.
+ * different kinds of machines often share one rules file. A rule is one finding, however many machines have it.
  */
-import type { NodeId } from '@starling/gossip/format';
+import { groupBy } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
 import { mismatchSeparator, type RuleSummary, rulesKind } from './rules-record.js';
 
-export function unmatchedRuleFindings({ nodes, record, nameOf }: FinderView): FindingDraft[] {
+export function unmatchedRuleFindings({ nodes, record }: FinderView): FindingDraft[] {
   const keyOf = ({ name, definition }: RuleSummary): string => `${name} ${definition.split(/ (?:above|below) /)[0]}`;
   const matching = new Set<RuleSummary>();
-  const unmatched: { readonly node: NodeId; readonly rule: RuleSummary }[] = [];
+  const unmatched: RuleSummary[] = [];
   for (const { id, state } of nodes)
     for (const rule of record(rulesKind, id)?.rules ?? []) {
       // Include the series that the rule matched on nodes that are now down. A rule is not wrong just because the only
       // machine with its metric is down.
       if (rule.definition !== '' && rule.series > 0) matching.add(rule);
-      if (rule.mismatch !== '' && state === 'alive') unmatched.push({ node: id, rule });
+      if (rule.mismatch !== '' && state === 'alive') unmatched.push(rule);
     }
   if (unmatched.length === 0) return [];
   // A rule can match series although some patterns of its `where` filter match nothing. For each such rule, collect the
@@ -29,28 +29,32 @@ export function unmatchedRuleFindings({ nodes, record, nameOf }: FinderView): Fi
       unusedSoFar.filter((pattern) => unusedHere.includes(pattern)),
     );
   }
-  return unmatched.flatMap(({ node, rule }): FindingDraft[] => {
+  const reported = unmatched.filter((rule) => {
     const unused = unusedEverywhere.get(keyOf(rule));
-    if (unused !== undefined && (unused.length === 0 || rule.series === 0)) return [];
+    return unused === undefined || (unused.length > 0 && rule.series > 0);
+  });
+  return [...groupBy(reported, ({ name }) => name).values()].flatMap((summaries): FindingDraft[] => {
+    // The longest explanation comes from a machine that can suggest a correction.
+    const rule = summaries.reduce((a, b) => (b.mismatch.length > a.mismatch.length ? b : a));
+    const unused = unusedEverywhere.get(keyOf(rule));
     const text =
       unused === undefined
         ? `The rule ${rule.name} matches nothing: ${rule.mismatch}`
         : `A part of the rule ${rule.name} matches nothing: ${unused.join(mismatchSeparator)}`;
     return [
       {
-        subject: node,
+        subject: { type: 'network', nodes: [], name: `The rule ${rule.name}` },
         id: `rule-unmatched:${rule.name}`,
         cause: 'rule-unmatched',
         severity: 'warning',
         text,
         statement: {
-          subject: `${unused === undefined ? '' : 'a part of '}the rule ${rule.name} on ${nameOf(node)}`,
+          subject: `${unused === undefined ? '' : 'a part of '}the rule ${rule.name}`,
           present: 'matches nothing',
           past: 'matched nothing',
           detail: unused?.join(mismatchSeparator) ?? rule.mismatch,
           end: 'is in order again',
         },
-        phrases: ['has a rule that matches nothing', 'have rules that match nothing'],
       },
     ];
   });

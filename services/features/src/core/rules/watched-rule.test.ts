@@ -378,6 +378,21 @@ describe('a rule that matches nothing', () => {
     expect(textsOf(summaryOf(rule))).toEqual([expect.stringContaining(text)]);
   });
 
+  it('is one finding, however many machines have the rule', () => {
+    const summary = summaryOf({ metric: 'nothing' });
+    expect(textsOf(summary, summary, summary)).toEqual(['The rule mine matches nothing: there is no metric nothing']);
+  });
+
+  it('is no finding while its service rests, but is one if the running application has dropped the metric', () => {
+    const { rules } = new Machine({ mine: { metric: 'queue', where: { service: 'shop' }, above: 1 } }).run(
+      40,
+      [],
+    ).monitor;
+    const stored = () => [reading('queue', 0, { service: 'shop' }).metric];
+    expect(textsOf(summarizeRules(rules, [], stored))).toEqual([]);
+    expect(textsOf(summarizeRules(rules, [reading('other', 0, { service: 'shop' }).metric], stored))).toHaveLength(1);
+  });
+
   it('is no finding just after the start, or if it matches on another node', () => {
     const rule = { metric: 'backup_age_seconds' };
     expect(textsOf(summaryOf(rule, [], 20))).toEqual([]);

@@ -6,6 +6,7 @@ import type { Reading } from '../feature.js';
 import { Judgement, type JudgementState } from './judgement.js';
 import type { Condition } from './record.js';
 import { isRecorded } from './recorded-readings.js';
+import { evaluatesReplicas, readingsOfReplicas } from './replica-readings.js';
 import type { Rule } from './rules.js';
 import { findUnusedPatterns, selects } from './selection.js';
 
@@ -44,6 +45,8 @@ const firstValueMs = 30_000;
 const unknownSourceMs = 300_000;
 /** Maximum number of missing series that one rule remembers, so that ever-changing labels cannot fill the memory. */
 const maxMissing = 1_000;
+/** Services and sites are discovered first, so their first values may take minutes. */
+const recordedName = /^starling\.(?:service|site|check)\./;
 const missingAdvice = 'If that is intended, change the rule, for example with "optional" or "except"';
 
 export class WatchedRule {
@@ -58,6 +61,8 @@ export class WatchedRule {
    */
   #startedAtMs: number | null = null;
   #isSettled = false;
+  /** True during the first minutes after this rule was loaded or edited. */
+  #isEarly = true;
   /**
    * True if the warning "this rule matches no series" was active before a restart or an edit. The warning then
    * continues at once, so that it does not resolve and fire again.
@@ -97,7 +102,8 @@ export class WatchedRule {
    * to deliver their first values.
    */
   get isUnmatched(): boolean {
-    if (!(this.#isSettled || this.#wasUnmatched) || this.#rule.expectsValues !== true) return false;
+    const hasWaited = recordedName.test(this.#rule.metric) ? !this.#isEarly : this.#isSettled;
+    if (!(hasWaited || this.#wasUnmatched) || this.#rule.expectsValues !== true) return false;
     return !this.#hasOwnSeries || this.unusedPatterns.length > 0;
   }
 
@@ -134,6 +140,7 @@ export class WatchedRule {
     this.#rule = rule;
     this.#startedAtMs = null;
     this.#isSettled = false;
+    this.#isEarly = true;
     for (const [id, { judgement, missingSinceMs }] of this.#series) {
       const applied = [rule, rule.fallback].find((one) => one !== undefined && selects(one, judgement.metric));
       if (applied === undefined || missingSinceMs !== null) this.#series.delete(id);
@@ -146,7 +153,8 @@ export class WatchedRule {
     const { fallback } = this.#rule;
     this.#renamed.clear();
     const readings = new Map<string, Reading>();
-    this.#judge(this.#rule, readingsOf, readings, context);
+    const ofReplicas = (name: string): Reading[] => readingsOf(name).flatMap(readingsOfReplicas);
+    this.#judge(this.#rule, evaluatesReplicas(this.#rule) ? ofReplicas : readingsOf, readings, context);
     if (fallback !== undefined && !this.#hasOwnSeries) this.#judge(fallback, readingsOf, readings, context);
     if (context.isComplete) this.#findGaps(readings, context);
   }
@@ -247,6 +255,7 @@ export class WatchedRule {
     this.#startedAtMs ??= now.monotonicMs;
     this.#isSettled = now.monotonicMs - this.#startedAtMs >= firstValueMs;
     const isEarly = now.monotonicMs - this.#startedAtMs < unknownSourceMs;
+    this.#isEarly = isEarly;
     const mayAnyReturn = failedSources.size > 0 && isEarly;
     let missing = 0;
     for (const [id, series] of this.#series) {

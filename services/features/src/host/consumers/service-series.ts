@@ -3,7 +3,7 @@
  * a workload, and not of a pod or a container id, so its chart continues across a rollout.
  */
 import { addScrapedMetric, type Registry } from '@starling/runtime/http';
-import type { SeriesMetric, SeriesReading } from '../../core/series.js';
+import type { ReplicaValue, SeriesMetric, SeriesReading } from '../../core/series.js';
 import { workloadOfPod } from '../../platform/kubernetes/pod-names.js';
 import type { ListedContainer } from '../../platform/machine/engine-api.js';
 import { isContainerUnit, purposeOf, serviceNameOf } from '../../platform/machine/unit-names.js';
@@ -11,6 +11,7 @@ import type { ServiceUsage } from './scanner.js';
 
 const cpuMetric = 'starling.service.cpu.time';
 const memoryMetric = 'starling.service.memory.usage';
+const source = 'services';
 
 interface ServiceMetrics {
   readonly cpu: SeriesMetric;
@@ -27,8 +28,16 @@ export function lastingNameOf(workload: string): string | null {
 }
 
 function metricsOf(service: string): ServiceMetrics {
-  const gauge = { attributes: { service }, type: 'gauge', isZeroWhenAbsent: true } as const;
+  const gauge = { attributes: { service }, type: 'gauge' } as const;
   return { cpu: { ...gauge, name: cpuMetric, unit: 's/s' }, memory: { ...gauge, name: memoryMetric, unit: 'By' } };
+}
+
+function replicasOf(
+  units: readonly string[],
+  usage: ReadonlyMap<string, ServiceUsage>,
+  measure: 'cpu' | 'memoryBytes',
+): ReplicaValue[] {
+  return units.map((unit) => ({ name: serviceNameOf(unit), value: usage.get(unit)?.[measure] ?? undefined }));
 }
 
 export class ServiceSeries {
@@ -44,13 +53,14 @@ export class ServiceSeries {
   ): void {
     const firstReplicas = new Map(containers.map(({ unit, replicaOf }) => [unit, replicaOf]));
     const names = new Map<string, string | null>();
-    const sums = new Map<string, { cpu: number | undefined; memory: number | undefined }>();
+    const sums = new Map<string, { cpu: number | undefined; memory: number | undefined; units: string[] }>();
     for (const [unit, { cpu, memoryBytes }] of usage) {
       const workload = firstReplicas.get(unit) ?? unit;
       const name = this.#names.get(workload) ?? lastingNameOf(workload);
       names.set(workload, name);
       if (name === null) continue;
-      const sum = sums.get(name) ?? { cpu: undefined, memory: undefined };
+      const sum = sums.get(name) ?? { cpu: undefined, memory: undefined, units: [] };
+      sum.units.push(unit);
       if (cpu !== null) sum.cpu = (sum.cpu ?? 0) + cpu;
       if (memoryBytes !== null) sum.memory = (sum.memory ?? 0) + memoryBytes;
       sums.set(name, sum);
@@ -62,8 +72,15 @@ export class ServiceSeries {
       if (sum.memory === undefined && !sum.cpu) continue;
       const ofService = this.#metrics.get(name) ?? metricsOf(name);
       metrics.set(name, ofService);
-      readings.push({ metric: ofService.cpu, value: sum.cpu, source: 'services' });
-      readings.push({ metric: ofService.memory, value: sum.memory, source: 'services' });
+      readings.push(
+        { metric: ofService.cpu, value: sum.cpu, source, replicas: () => replicasOf(sum.units, usage, 'cpu') },
+        {
+          metric: ofService.memory,
+          value: sum.memory,
+          source,
+          replicas: () => replicasOf(sum.units, usage, 'memoryBytes'),
+        },
+      );
     }
     this.#names = names;
     this.#metrics = metrics;

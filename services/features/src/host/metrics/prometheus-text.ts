@@ -6,6 +6,8 @@ export interface PrometheusSeries {
   readonly type: 'counter' | 'gauge';
   /** NaN and infinity are valid. */
   readonly value: number;
+  /** True if the page declares the gauge as `untyped`, so that it may be a counter. */
+  readonly isUntyped?: true;
   /** From 1. */
   readonly line: number;
 }
@@ -21,6 +23,7 @@ export type ParsedLine = PrometheusSeries | LineError | null;
 const maxLineLength = 16_384;
 /** Bounds the memory for a text that consists of TYPE lines. */
 const maxFamilies = 20_000;
+const minUnixSeconds = 1e9;
 const types = ['counter', 'gauge', 'histogram', 'summary', 'untyped'] as const;
 type FamilyType = (typeof types)[number];
 const openMetricsTypes: ReadonlyMap<string, FamilyType> = new Map([
@@ -51,6 +54,7 @@ const formOfSample = 'the line must be a name, optional labels in braces, and a 
 export class PrometheusParser {
   readonly #isSelected: (name: string) => boolean;
   readonly #families = new Map<string, FamilyType>();
+  readonly #declaredUntyped = new Set<string>();
   /** The start of a line whose end has not arrived. */
   #rest = '';
   #line = 0;
@@ -101,7 +105,20 @@ export class PrometheusParser {
     const name = copyOf(given);
     if (family.type === 'untyped' && this.#families.size < maxFamilies) this.#families.set(name, 'untyped');
     const type = seriesType(name, family);
-    return type === null ? null : { name, type, ...sample };
+    return type === null ? null : this.#seriesOf({ name, type, ...sample });
+  }
+
+  #seriesOf(series: Omit<PrometheusSeries, 'line'>): Omit<PrometheusSeries, 'line'> | null {
+    if (this.#isCreationTime(series.name, series.value)) return null;
+    return series.type === 'gauge' && this.#declaredUntyped.has(series.name) ? { ...series, isUntyped: true } : series;
+  }
+
+  /** Client libraries add `x_created`, the Unix time at which the counter, histogram or summary `x` began. */
+  #isCreationTime(name: string, value: number): boolean {
+    const parent = name.replace(/_created$/, '');
+    if (parent === name || value < minUnixSeconds) return false;
+    const type = this.#families.get(`${parent}_total`) ?? this.#families.get(parent);
+    return type === 'counter' || type === 'histogram' || type === 'summary';
   }
 
   #parseComment(text: string): string | null {
@@ -114,8 +131,14 @@ export class PrometheusParser {
     if (type === undefined) return `a TYPE must be one of ${types.join(', ')}`;
     // A script that loops over its disks repeats the line.
     if ((this.#families.get(name) ?? type) !== type) return 'a TYPE must come once, before the values';
-    if (this.#families.size < maxFamilies) this.#families.set(copyOf(name), type);
+    this.#declare(copyOf(name), type);
     return null;
+  }
+
+  #declare(name: string, type: FamilyType): void {
+    if (this.#families.size >= maxFamilies) return;
+    this.#families.set(name, type);
+    if (type === 'untyped') this.#declaredUntyped.add(name);
   }
 }
 
@@ -181,11 +204,12 @@ interface Family {
   readonly type: FamilyType;
 }
 
-/** The series `x_sum`, `x_count` and `x_bucket` belong to the histogram or summary `x`. */
+/** The series `x_sum`, `x_count` and `x_bucket` belong to the histogram or summary `x`, and `x_total` to the counter `x`. */
 function familyOf(name: string, families: ReadonlyMap<string, FamilyType>): Family {
-  const parent = name.replace(/_(?:sum|count|bucket)$/, '');
+  const parent = name.replace(/_(?:sum|count|bucket|total)$/, '');
   const parentType = families.get(parent);
-  const isPart = parent !== name && (parentType === 'histogram' || parentType === 'summary');
+  const parentTypes: readonly FamilyType[] = name.endsWith('_total') ? ['counter'] : ['histogram', 'summary'];
+  const isPart = parent !== name && parentType !== undefined && parentTypes.includes(parentType);
   return isPart ? { name: parent, type: parentType } : { name, type: families.get(name) ?? 'untyped' };
 }
 

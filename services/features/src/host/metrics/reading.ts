@@ -11,14 +11,16 @@ export type { Reading };
 export interface Measurement extends Omit<Reading, 'value'> {
   readonly value: number | null | undefined;
   readonly rank?: Rank;
+  /** True if the source declares the gauge as `untyped`. */
+  readonly isUntyped?: true | undefined;
 }
 
 /**
  * The order in which series get the room in a descriptor: `machine`, `user`, `detail`, `job`. Rules see all series, and one with a
  * condition comes first; otherwise a `local` one is not published. Neither is the series of an `application`, which the recorder
- * gets through the hook `series` instead.
+ * gets through the hook `series` instead. A series that is `derived` from a user's series is recorded, but not published.
  */
-export type Rank = 'machine' | 'user' | 'detail' | 'job' | 'local' | 'application';
+export type Rank = 'machine' | 'user' | 'detail' | 'job' | 'local' | 'application' | 'derived';
 
 export interface RankedReading extends Reading {
   /** By default `machine`. */

@@ -4,11 +4,13 @@ import type { Machine } from '../../platform/machine/index.js';
 import { setImmediate } from 'node:timers/promises';
 import { jobMetrics, openRunMetric } from '../../records/job-runs.js';
 import { type MetricDefinition, metricId } from '@starling/gossip';
+import { NewCounters } from './new-counters.js';
 import type { PrometheusSeries } from './prometheus-text.js';
 import { gauge, type Measurement, type Rank, rounding } from './reading.js';
 import { ScrapeSelection } from './scrape-selection.js';
 import { sourceId } from './source-states.js';
 import { type Outcome, Poller, type SourceReport, type TimeLimits } from './source.js';
+import { UntypedCounters } from './untyped-counters.js';
 import { type MetricsText, metricsFileReader, readExporter } from './user-sources.js';
 
 export interface UserMetricSources {
@@ -62,6 +64,8 @@ export function userMetricCollector(
     ...(directory === null ? [] : [directoryReader(directory, limits, machine)]),
     exporterReader([...new Set(exporters)], selection, limits, machine),
   ];
+  const newCounters = new NewCounters();
+  const untyped = new UntypedCounters();
   let previous: ReadonlyMap<string, Series> = new Map();
   return async (closing) => {
     if (directory === null && exporters.length === 0) return { measurements: [], reports: [] };
@@ -79,9 +83,18 @@ export function userMetricCollector(
     const scrapes = reports.filter(({ kind }) => kind === 'exporter');
     const haveAllAnswered = scrapes.every(({ state }) => state === 'ok' || state === 'unmeasured');
     reports.push(...selection.reports(scrapes.length > 0 && haveAllAnswered));
-    const measurements = [...current.values()].flatMap((series) => [...series.values()]);
+    const read = [...current.values()].flatMap((series) => [...series.values()]);
+    const measurements = [...newCounters.beginAtZero(read, reports), ...derivedCountersOf(read, untyped)];
     return { measurements: [...measurements, { metric: droppedUserSeries, value: 0 }], reports };
   };
+}
+
+function derivedCountersOf(measurements: readonly Measurement[], untyped: UntypedCounters): Measurement[] {
+  return measurements.flatMap((measurement): Measurement | [] => {
+    const { metric, value, isUntyped } = measurement;
+    const counter = isUntyped === true && typeof value === 'number' ? untyped.counterOf(metric, value) : null;
+    return counter === null ? [] : { ...measurement, metric: counter, rank: 'derived' };
+  });
 }
 
 function directoryReader(
@@ -165,6 +178,7 @@ function addSource(
       metric,
       value: Number.isFinite(one.value) ? one.value : null,
       rank: rankOf(one),
+      isUntyped: one.isUntyped,
       sources: one === given ? sources : ofLabelled,
     });
     owners.set(id, name);

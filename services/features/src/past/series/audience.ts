@@ -11,6 +11,10 @@ export interface Audience {
   readonly nameOf: (id: NodeId) => string;
   /** Returns the Unix time since which a machine is gone, or infinity. */
   readonly goneSinceMs: (id: NodeId) => number;
+  /** Returns true for a machine that has stopped on purpose. The services of a failed machine may still run. */
+  readonly hasLeft: (id: NodeId) => boolean;
+  /** The machines that a node of the same name has replaced, unless the request names its machines. */
+  readonly replaced: readonly { readonly name: string; readonly untilMs: number }[];
 }
 
 const isPresent = ({ state }: NodeStatus): boolean => state === 'alive' || state === 'suspect';
@@ -60,5 +64,10 @@ export function audienceOf(
     notAsked: Math.max(0, able.length - limits.maxAskedNodes),
     nameOf: (id) => byId.get(id)?.name ?? id,
     goneSinceMs: (id) => goneSinceMs(byId.get(id) as NodeStatus),
+    hasLeft: (id) => byId.get(id)?.state === 'left',
+    replaced: (wanted.length === 0 ? all.filter(({ id }) => !byId.has(id)) : []).map((node) => ({
+      name: node.name,
+      untilMs: goneSinceMs(node),
+    })),
   };
 }

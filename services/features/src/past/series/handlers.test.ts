@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { describeMissingMachines, type NodeStatus, seriesCsv } from '@starling/contract';
+import { describeFlaws, describeMissingMachines, type NodeStatus, seriesCsv } from '@starling/contract';
 import { expect, it } from 'vitest';
 import type { SeriesReading } from '../../core/series.js';
 import { seriesHandlers } from './handlers.js';
@@ -50,6 +50,7 @@ async function network(machines: Record<string, (minute: number) => readonly Ser
     past,
     network: view,
     nodesWithout: () => ['earlier'],
+    removedMachines: () => ('successor' in machines ? [{ name: 'old', untilMs: startMs + 20 * minuteMs }] : []),
     asker: {
       ask: async (asked, question) => {
         const payloads = new Map<string, Uint8Array>();
@@ -113,12 +114,51 @@ it('an answer names the missing machines, fills in from the replicated history, 
     mute: () => [],
   });
   const answer = await chart({ by: 'service' });
-  expect(seriesCsv(answer)).toBe(`time,"db","'=cmd"\n${hour.from},1001,2\n`);
+  expect(seriesCsv(answer)).toBe(
+    `time,"db","'=cmd",incomplete\n${hour.from},1001,2,"gone (not running), earlier (a release before 0.7.0), mute (no answer in time)"\n`,
+  );
   expect(describeMissingMachines(answer.machines)).toEqual([
     'Missing: earlier (a release before 0.7.0).',
     'From the replicated history: gone (not running).',
     'Missing: mute (no answer in time).',
   ]);
+});
+
+function gauge(name: string, attributes: Record<string, string>, value: number | undefined): SeriesReading {
+  return { metric: { name, attributes, unit: '1', type: 'gauge' }, value, source: 'file' };
+}
+
+it('an answer marks the time of a removed machine, of an unknown value, and of series beyond a limit', async () => {
+  const { chart } = await network({
+    a: (minute) => [gauge('queue_length', {}, minute > 30 && minute <= 40 ? undefined : 5)],
+    successor: (minute) => [{ ...gauge('queue_length', {}, 7), isCut: minute <= 10 }],
+  });
+  const answer = await chart({ metric: 'queue_length', by: 'none', points: '6' });
+  expect(answer.lines[0]?.values).toEqual([12, 12, 12, 7, 12, 12]);
+  expect(describeFlaws(answer)).toEqual([
+    'Incomplete between 2027-01-01 00:00 UTC and 2027-01-01 00:20 UTC: old (removed from the network with its series).',
+    'Incomplete between 2027-01-01 00:30 UTC and 2027-01-01 00:40 UTC: a (not measured).',
+    'Incomplete between 2027-01-01 00:00 UTC and 2027-01-01 00:10 UTC: successor (some series are left out; see starling doctor).',
+  ]);
+  expect(seriesCsv(answer).split('\n').slice(3, 5).join()).toMatch(/Z,12,,.*Z,7,"a \(not measured\)"$/);
+  // The time without a value does not count as zero.
+  expect((await chart({ metric: 'queue_length', node: 'a' })).lines[0]?.values).toEqual([5]);
+});
+
+it('a gauge of unknown meaning has a line for each series, and a sum that nobody has chosen says so', async () => {
+  const disks = (minute: number) => [
+    gauge('wear', { disk: 'a' }, 40),
+    ...(minute > 30 ? [gauge('wear', { disk: 'b' }, 20)] : []),
+  ];
+  const { chart } = await network({ a: disks, b: () => [gauge('wear', { disk: 'a' }, 30)] });
+  const describe = async (query: Record<string, string>): Promise<string[]> => {
+    const answer = await chart({ metric: 'wear', ...query });
+    return [...answer.lines.map(({ name, values }) => `${name} ${values[0]?.toFixed(0)}`), ...describeFlaws(answer)];
+  };
+  expect(await describe({ by: 'machine,labels' })).toEqual(['a: disk=a 40', 'b: disk=a 30', 'a: disk=b 20']);
+  expect(await describe({ combine: 'mean' })).toEqual(['a 30', 'b 30']);
+  expect(await describe({ combine: 'sum' })).toEqual(['a 50', 'b 30']);
+  expect(await describe({})).toEqual(['a 50', 'b 30', expect.stringContaining('does not tell whether that is right')]);
 });
 
 it('the search finds a metric by a label, unless the machine hides the names that it has stored', async () => {
@@ -136,7 +176,8 @@ it('a chart has the unit that most machines measure at present', async () => {
   ];
   const changed = (minute: number) => (minute <= 30 ? inUnit('1', 7) : inUnit('By', 100));
   const { chart } = await network({ a: () => inUnit('s', 1), b: changed, c: changed });
-  expect(await chart({ by: 'none' })).toMatchObject({ metric: { unit: 'By' }, lines: [{ values: [200] }] });
+  const from = new Date(startMs + 30 * minuteMs).toISOString();
+  expect(await chart({ by: 'none', from })).toMatchObject({ metric: { unit: 'By' }, lines: [{ values: [200] }] });
   expect(describeMissingMachines((await chart({})).machines)).toEqual([
     'Missing: a (the metric has another unit there).',
   ]);

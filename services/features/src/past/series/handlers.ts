@@ -1,13 +1,20 @@
 /** Serves the routes of the series: asks the machines, adds their answers up, and names the machines that are missing. */
-import type { RouteHandlers, SeriesMachines, SeriesResponse } from '@starling/contract';
+import {
+  eachSeries,
+  type RouteHandlers,
+  type SeriesLine,
+  type SeriesMachines,
+  type SeriesResponse,
+} from '@starling/contract';
 import { limits, type NodeId, protocolCapabilities } from '@starling/gossip';
 import { forEachInSlices } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
 import type { Asker } from './asker.js';
 import { type Audience, audienceOf } from './audience.js';
-import { combinationIn, commonestUnit, hashOfName, largestFirst, LineTotals, restOf } from './lines.js';
+import { incompleteSpansOf, type Lack, lackOfSteps } from './incomplete.js';
+import { commonestUnit, hashOfName, largestFirst, LineTotals, restOf } from './lines.js';
 import { mergeListings } from './listing.js';
-import { titleOfMetric } from './metric-traits.js';
+import { describeMetric } from './metric-traits.js';
 import {
   decodeListAnswer,
   decodeValuesAnswer,
@@ -16,6 +23,7 @@ import {
   type ValuesAnswer,
   type ValuesQuestion,
 } from './payloads.js';
+import type { RemovedMachine } from './removed-machines.js';
 import { type HistorySources, replicatedAnswerOf } from './replicated-series.js';
 import { readListQuery, readValuesQuery, type ValuesQuery } from './request.js';
 import { decodeValue, encodeValue } from './value-code.js';
@@ -24,6 +32,7 @@ export interface HandlerOptions extends HistorySources, Pick<FeatureContext, 'no
   readonly self: NodeId;
   readonly network: Pick<FeatureContext['network'], 'asOf' | 'statuses' | 'metrics'>;
   readonly asker: Pick<Asker, 'ask'>;
+  readonly removedMachines?: () => readonly RemovedMachine[];
 }
 
 /** Both rounds together stay below the five seconds for which a gateway waits. */
@@ -116,12 +125,13 @@ async function chartOf(options: HandlerOptions, audience: Audience, query: Value
   const addUp = (): Line[] => {
     const totals = new LineTotals(question, unit);
     for (const [id, { lines }] of answers)
-      for (const line of lines) totals.add(by === 'machine' ? { ...line, name: id } : line);
+      for (const line of lines) totals.add({ ...line, name: lineKeyOf(by, id, line.name, audience) });
     return largestFirst(totals.lines, question, unit);
   };
   const firstRanking = addUp();
   const chosen = firstRanking.slice(0, limit).map(({ name }) => name);
-  const second = await askForHiddenLines(asker, answers, question, chosen);
+  // A line of one series has all its values from one machine, so no part of it can hide elsewhere.
+  const second = await askForHiddenLines(asker, answers, question, by === eachSeries ? [] : chosen);
   for (const [id, answer] of second.answers) answers.set(id, answer);
   // The first answer of a machine that does not answer again has the right total, but may count a line in the rest.
   for (const { id } of second.missing) markIncomplete(collected, id, 'partial');
@@ -131,28 +141,54 @@ async function chartOf(options: HandlerOptions, audience: Audience, query: Value
     ...[...answers.values()].flatMap(({ rest }) => rest ?? []),
   ];
   const rest = restOf(others, question, unit);
+  const lines = ranking.filter(({ name }) => chosen.includes(name));
+  const removed = query.node ? [] : (options.removedMachines?.() ?? []);
+  const lacks = lacksOf(audience, { answers, missing: collected.missing }, removed, question.range);
+  const drawn = [...lines, ...(rest === null ? [] : [rest])].map(({ values }) => values);
   return {
     asOf: network.asOf(),
-    metric: {
-      name: question.metric,
-      title: titleOfMetric(question.metric),
-      unit,
-      combine: combinationIn(question, unit),
-    },
+    metric: describeMetric(question.metric, unit, question.combine),
     by,
     statistic: question.statistic,
     from: new Date(question.range.fromMs).toISOString(),
     stepSeconds: question.range.stepMs / 1_000,
-    lines: ranking
-      .filter(({ name }) => chosen.includes(name))
-      .map(({ name, series, values }) => ({
-        ...(by === 'machine' ? { name: audience.nameOf(name), node: name } : { name }),
-        series,
-        values: toJson(values),
-      })),
+    lines: lines.map(({ name, series, values }): SeriesLine => ({
+      ...(by === 'machine' ? { name: audience.nameOf(name), node: name } : { name }),
+      series,
+      values: toJson(values),
+    })),
     rest: rest && { series: rest.series, values: toJson(rest.values) },
     machines: machinesOf(audience, collected, filledIn),
+    incomplete: incompleteSpansOf(lacks, drawn, question.range),
   };
+}
+
+/** Lines with the same key add up. */
+function lineKeyOf(by: string, id: NodeId, name: string, { nameOf }: Audience): string {
+  if (by === eachSeries) return name === '' ? nameOf(id) : `${nameOf(id)}: ${name}`;
+  return by === 'machine' ? id : name;
+}
+
+/** A machine that is filled in also counts as lacking, because the replicated history has only a few of its series. */
+function lacksOf(
+  audience: Audience,
+  { answers, missing }: Collected<ValuesAnswer>,
+  removed: readonly RemovedMachine[],
+  range: ValuesQuestion['range'],
+): Lack[] {
+  const { nameOf, hasLeft, goneSinceMs, notAsked, replaced } = audience;
+  const always = { fromMs: range.fromMs, toMs: Number.POSITIVE_INFINITY };
+  return [
+    ...missing.map(({ id, reason }) => ({
+      ...always,
+      name: nameOf(id),
+      reason,
+      ...(hasLeft(id) && { toMs: goneSinceMs(id) }),
+    })),
+    ...(notAsked === 0 ? [] : [{ ...always, name: '', reason: 'not-asked' }]),
+    ...[...replaced, ...removed].map(({ name, untilMs }) => ({ ...always, name, reason: 'removed', toMs: untilMs })),
+    ...[...answers].flatMap(([id, { lacking = [] }]) => lacking.map((steps) => lackOfSteps(nameOf(id), steps, range))),
+  ];
 }
 
 /**

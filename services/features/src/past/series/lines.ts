@@ -1,8 +1,8 @@
 /** Combines series into the lines of a chart. A machine does so for its own series, and the asker for the machines' lines. */
-import { groupBy } from '@starling/contract';
+import { groupBy, type SeriesMetricInfo } from '@starling/contract';
 import { encodeUtf8, truncateText } from '@starling/gossip/format';
 import { type Labels, valueOfLabel } from './label-filter.js';
-import { type Combination, combinationOf } from './metric-traits.js';
+import { describeMetric } from './metric-traits.js';
 import { type Grouping, type Line, questionLimits, type ValuesQuestion } from './payloads.js';
 
 /** Returns the 32-bit FNV-1a hash of a line's name in UTF-8. */
@@ -19,8 +19,8 @@ export function lineNameOf(labels: Labels, grouping: Grouping): string {
   return `${truncateText(name, questionLimits.lineNameBytes - 9)}~${hashOfName(name).toString(16)}`;
 }
 
-export function combinationIn({ combine, metric }: ValuesQuestion, unit: string): Combination {
-  return combine ?? combinationOf(metric, unit);
+function combinationIn({ combine, metric }: ValuesQuestion, unit: string): SeriesMetricInfo['combine'] {
+  return describeMetric(metric, unit, combine).combine;
 }
 
 /** The majority decides, so that one application or one machine cannot change how the lines of the others combine. */
@@ -47,7 +47,7 @@ function addValues({ values, weights }: Totals, added: Float64Array, weight: num
 /** Adds lines up by their names. */
 export class LineTotals {
   readonly #totals = new Map<string, Totals>();
-  readonly #operation: Combination | 'max';
+  readonly #operation: SeriesMetricInfo['combine'];
 
   constructor(question: ValuesQuestion, unit: string) {
     const combination = combinationIn(question, unit);
@@ -85,10 +85,11 @@ export class LineTotals {
  * a job that has run for a minute does not outrank a service that has used nearly as much all day.
  */
 export function largestFirst(lines: readonly Line[], question: ValuesQuestion, unit: string): Line[] {
+  const isSum = combinationIn(question, unit) === 'sum';
   const sizeOf = ({ values }: Line): number => {
     const known = values.filter((value) => !Number.isNaN(value)).map(Math.abs);
     if (question.statistic === 'max') return known.reduce((a, b) => Math.max(a, b), 0);
-    return known.reduce((a, b) => a + b, 0) / (combinationIn(question, unit) === 'sum' ? 1 : known.length);
+    return known.reduce((a, b) => a + b, 0) / (isSum ? 1 : known.length);
   };
   return lines
     .map((line) => ({ line, size: sizeOf(line) }))

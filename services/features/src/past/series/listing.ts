@@ -2,7 +2,7 @@
 import { groupBy, type ListedSeriesMetric } from '@starling/contract';
 import { limits } from '@starling/gossip';
 import type { Labels } from './label-filter.js';
-import { combinationOf, titleOfMetric } from './metric-traits.js';
+import { describeMetric, titleOfMetric } from './metric-traits.js';
 import {
   encodeListAnswer,
   type ListAnswer,
@@ -78,10 +78,7 @@ export function mergeListings(answers: readonly ListAnswer[]): { metrics: Listed
     ({ name }) => name,
   );
   const metrics = [...groups].map(([name, parts]) => ({
-    name,
-    title: titleOfMetric(name),
-    unit: parts[0].unit,
-    combine: combinationOf(name, parts[0].unit),
+    ...describeMetric(name, parts[0].unit),
     labels: mergeLabels(parts.flatMap(({ labels }) => labels)).map((label) =>
       withFewValues(label, questionLimits.labelValues),
     ),

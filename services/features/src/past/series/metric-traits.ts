@@ -1,5 +1,5 @@
 /** What follows from the name and the unit of a metric: its title, and how its series combine. */
-import { isRatio, knownTitle } from '@starling/contract';
+import { combinationOf, knownTitle, type SeriesMetricInfo } from '@starling/contract';
 
 export type Combination = 'sum' | 'mean';
 
@@ -21,14 +21,15 @@ const titles: ReadonlyMap<string, string> = new Map([
   ['hw.temperature', 'Temperature'],
 ]);
 
-const averagedUnits: ReadonlySet<string> = new Set(['s', 'ms', '%', 'Cel']);
-
 export function titleOfMetric(name: string): string {
   return titles.get(name) ?? knownTitle(name, {})?.replace(/ +/g, ' ') ?? name;
 }
 
-/** Shares, times and temperatures average. Amounts and rates add up, and so does CPU time. */
-export function combinationOf(name: string, unit: string): Combination {
-  if (unit === 's/s') return /cpu[._](?:time|seconds)/.test(name) ? 'sum' : 'mean';
-  return averagedUnits.has(unit) || isRatio(name, unit) || /(?:^|[._])up$/.test(name) ? 'mean' : 'sum';
+/** @param chosen the combination that the reader has asked for. Without it, a gauge of unknown meaning adds up, and says so. */
+export function describeMetric(name: string, unit: string, chosen: Combination | null = null): SeriesMetricInfo {
+  const combination = chosen ?? combinationOf(name, unit);
+  const described = { name, title: titleOfMetric(name), unit };
+  return combination === 'unknown'
+    ? { ...described, combine: 'sum', isMeaningUnknown: true }
+    : { ...described, combine: combination };
 }

@@ -5,7 +5,7 @@
  * keeps a year of up to 2,000 of its own series in files of a fixed size (store/), and the question travels instead of the
  * data. The node whose API is read asks the machines over the gossip (asker.ts). Each machine answers with its largest lines
  * and the rest (own-answers.ts). The asker adds the answers up, names the machines that are missing, and fills them in from
- * the replicated history (handlers.ts). Nothing is sent while nobody asks.
+ * the replicated history (handlers.ts). It marks each step that lacks a machine or a series (incomplete.ts). Nothing is sent while nobody asks.
  *
  *     starling history --metric starling.service.memory.usage --by service --since 24h
  */
@@ -18,6 +18,7 @@ import { consumerSettings } from '../../platform/machine/settings.js';
 import { Asker } from './asker.js';
 import { seriesHandlers } from './handlers.js';
 import { OwnAnswers } from './own-answers.js';
+import { RemovedMachines, removedMachinesFile } from './removed-machines.js';
 import { maxSeries, SeriesStore } from './store/series-store.js';
 
 function readSeriesLimit(text: string): Result<number> {
@@ -38,22 +39,28 @@ const settings = {
 
 export const seriesFeature: Feature<typeof settings> = {
   settings,
-  start: (context) => {
+  start: async (context) => {
     const { clock, questions, guard } = context;
     const { seriesLimit, consumers } = context.settings;
     const self = context.self.id;
+    const removed = new RemovedMachines(await context.state(removedMachinesFile), () => context.network.statuses());
     const store = new SeriesStore(context.blockStorage, seriesLimit);
     const ownAnswers = new OwnAnswers({ ...context, self, store, hidesNames: consumers === 'false' });
     const asker = new Asker({ ...context, self, ownAnswers });
     return {
-      handlers: seriesHandlers({ ...context, self, asker }),
-      onRecorded: (values, isComplete) => {
+      handlers: seriesHandlers({ ...context, self, asker, removedMachines: () => removed.list }),
+      storedSeries: (metric) =>
+        [...store.series].flatMap(({ entry: { name, attributes, unit } }) =>
+          name === metric ? { name, attributes, unit, type: 'gauge' as const } : [],
+        ),
+      onRecorded: (values, isComplete, gaps) => {
         const { wallMs, monotonicMs } = clock.now();
         // All machines use the time of most nodes, so that a machine with a wrong clock fits into a chart.
-        store.record(values, isComplete, { wallMs: wallMs - (clock.errorMs?.() ?? 0), monotonicMs });
+        store.record(values, isComplete, { wallMs: wallMs - (clock.errorMs?.() ?? 0), monotonicMs }, gaps);
         if (isComplete) noteObstacles(context, store);
       },
-      onEvent: (event) => {
+      onEvent: (event, now) => {
+        removed.onEvent(event, now.wallMs);
         if (event.type !== 'question-received') return asker.onEvent(event);
         const { question, payload } = event;
         guard(async () => questions.answer(question, await ownAnswers.answer(question.asker, payload)));

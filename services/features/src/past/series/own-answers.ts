@@ -1,7 +1,9 @@
 /** Answers questions from this node's store, one at a time, and within a quota of work for each asker. */
+import { combinationOf } from '@starling/contract';
 import { BoundedMap, limits, type NodeId, TokenBucket } from '@starling/gossip';
 import type { FeatureContext } from '../../core/feature.js';
 import type { Scheduler } from '../../platform/scheduler.js';
+import { lackingStepsOf } from './incomplete.js';
 import { type Labels, matchesFilter } from './label-filter.js';
 import { commonestUnit, hashOfName, largestFirst, lineNameOf, LineTotals } from './lines.js';
 import { encodeListing } from './listing.js';
@@ -119,14 +121,23 @@ export class OwnAnswers {
       else rest.add({ name: '', series: 1, values });
     };
     const earlier = new Map(replicated.map((found) => [found.id, found]));
-    await this.#options.store.read(series, question.range, question.statistic, ({ id, entry }, values) => {
+    const unmeasured = new Uint8Array(question.range.steps);
+    const isZeroWhenAbsent = countsAbsenceAsZero(question, unit, series);
+    let filledSteps = 0;
+    const visit = ({ id, entry }: StoredSeries, values: Float64Array): void => {
       const first = values.findIndex((value) => !Number.isNaN(value));
       values.set(earlier.get(id)?.values.subarray(0, first === -1 ? undefined : first) ?? []);
+      if (earlier.has(id)) filledSteps = Math.max(filledSteps, first === -1 ? values.length : first);
       earlier.delete(id);
       add(entry.attributes, values);
-    });
+    };
+    const { store } = this.#options;
+    await store.read(series, question.range, question.statistic, visit, { isZeroWhenAbsent, unmeasured });
     for (const { labels, values } of earlier.values()) add(labels, values);
-    return { unit, lines: chosen.lines, rest: rest.lines[0] ?? null };
+    for (const { values } of replicated)
+      for (let step = 0; step < filledSteps; step++) if (!Number.isNaN(values[step])) unmeasured[step] = 0;
+    const lacking = lackingStepsOf(unmeasured, store.cutAtMs(question.metric), question.range);
+    return { unit, lines: chosen.lines, rest: rest.lines[0] ?? null, lacking };
   }
 
   /**
@@ -145,6 +156,20 @@ export class OwnAnswers {
     const largest: readonly Line[] = largestFirst(totals.lines, question, unit).slice(0, limit);
     return (name) => largest.length < limit || largest.some((line) => line.name === name);
   }
+}
+
+/**
+ * A sum is formed for each moment and then averaged, so an absent series adds nothing. A gauge of unknown meaning that has
+ * a line to itself is no sum. The line of a service may still get parts from other machines.
+ */
+function countsAbsenceAsZero(
+  { metric, combine, grouping }: ValuesQuestion,
+  unit: string,
+  series: readonly StoredSeries[],
+): boolean {
+  const combination = combine ?? combinationOf(metric, unit);
+  if (combination !== 'unknown') return combination === 'sum';
+  return grouping.type !== 'labels' && (series.length > 1 || series[0]?.entry.attributes['service'] !== undefined);
 }
 
 /** Widens a range of at least half a day to whole half hours, which have a thirtieth of the rows of minutes. */

@@ -12,6 +12,7 @@ export const questionLimits = {
   /** The values of all lines of an answer. With three bytes for each value, the answer fits `maxAnswerBytes`. */
   values: 9_600,
   lineNameBytes: 120,
+  lackingSpans: 32,
   labelValues: 100,
   listedMetrics: 1_000,
 } as const;
@@ -51,11 +52,22 @@ export interface Line {
   readonly values: Float64Array;
 }
 
+const lackReasons = ['not-measured', 'limit'] as const;
+
+/** Consecutive steps for which an answer lacks values. */
+export interface LackingSteps {
+  readonly reason: (typeof lackReasons)[number];
+  readonly first: number;
+  readonly count: number;
+}
+
 export interface ValuesAnswer {
   readonly unit: string;
   readonly lines: readonly Line[];
   /** The series of all other lines. Its name is empty. */
   readonly rest: Line | null;
+  /** Absent if nothing is lacking, and in the answers of release 0.7.0. */
+  readonly lacking?: readonly LackingSteps[];
 }
 
 export interface ListedLabel {
@@ -169,11 +181,13 @@ function readValues(reader: Reader, steps: number): Float64Array {
   });
 }
 
-export function encodeValuesAnswer({ unit, lines, rest }: ValuesAnswer): Uint8Array {
+export function encodeValuesAnswer({ unit, lines, rest, lacking = [] }: ValuesAnswer): Uint8Array {
   const writer = new Writer().u8(0).text(unit).varint(lines.length);
   for (const { name, series, values } of lines) writeValues(writer.text(name).varint(series), values);
   writer.varint(rest?.series ?? 0);
   if (rest !== null) writeValues(writer, rest.values);
+  if (lacking.length > 0) writer.varint(lacking.length);
+  for (const { reason, first, count } of lacking) writer.u8(lackReasons.indexOf(reason)).varint(first).varint(count);
   return writer.finish();
 }
 
@@ -199,8 +213,18 @@ export function decodeValuesAnswer(
       values: readValues(reader, range.steps),
     }));
     const series = reader.varintUpTo(maxSeriesCount);
-    return { unit, lines, rest: series === 0 ? null : { name: '', series, values: readValues(reader, range.steps) } };
+    const rest = series === 0 ? null : { name: '', series, values: readValues(reader, range.steps) };
+    if (reader.remaining === 0) return { unit, lines, rest };
+    const lacking = readList(reader, questionLimits.lackingSpans, () => readLackingSteps(reader, range.steps));
+    return { unit, lines, rest, lacking };
   });
+}
+
+function readLackingSteps(reader: Reader, steps: number): LackingSteps {
+  // A later release may know further reasons.
+  const reason = lackReasons[reader.u8()] ?? 'not-measured';
+  const first = reader.varintUpTo(steps);
+  return { reason, first, count: reader.varintUpTo(steps - first) };
 }
 
 export function encodeListAnswer({ metrics, hasMore }: ListAnswer): Uint8Array {

@@ -1,5 +1,5 @@
 /** Turns the parameters of a request to the API into a question, or rejects them with the reason. */
-import { ProblemError, type RouteHandlers } from '@starling/contract';
+import { eachSeries, ProblemError, replicaLabel, type RouteHandlers } from '@starling/contract';
 import { encodeUtf8, limits } from '@starling/gossip/format';
 import { readQueryTime } from '../../core/query-time.js';
 import { type LabelCondition, readFilter, splitMetricId } from './label-filter.js';
@@ -55,11 +55,11 @@ function readConditions(name: string, text = ''): LabelCondition[] {
 
 function readGrouping(by: string): Grouping {
   if (by === 'machine' || by === 'none') return { type: 'none' };
-  if (by === 'labels') return { type: 'labels' };
+  if (by === 'labels' || by === eachSeries) return { type: 'labels' };
   const label = by.replace(/^label:/, '');
   return /^[\w.:/-]{1,80}$/.test(label)
     ? { type: 'label', label }
-    : reject(`by=${by}: expected machine, labels, none or one label.`);
+    : reject(`by=${by}: expected machine, labels, "${eachSeries}", none or one label.`);
 }
 
 /** @throws ProblemError if the question does not fit into a message */
@@ -117,7 +117,10 @@ export function readValuesQuery(
   const settledMs = by === 'machine' || machines === 1 ? toMs : Math.max(fromMs + 1, Math.min(toMs, nowMs - settleMs));
   const question: ValuesQuestion = {
     type: 'values',
-    filter: [...readConditions('metric', ofId), ...readConditions('filter', query.filter)],
+    // The condition of a rule may name one replica, whose values are stored with the other replicas of its machine.
+    filter: [...readConditions('metric', ofId), ...readConditions('filter', query.filter)].filter(
+      ({ label }) => label !== replicaLabel,
+    ),
     metric,
     grouping,
     range: rangeOf(fromMs, settledMs, points, nowMs),

@@ -10,7 +10,7 @@ export const minuteMs = 60_000;
 
 export function usage(service: string, value: number, source: string = 'services'): SeriesReading {
   return {
-    metric: { name: 'memory', attributes: { service }, unit: 'By', type: 'gauge', isZeroWhenAbsent: true },
+    metric: { name: 'memory', attributes: { service }, unit: 'By', type: 'gauge' },
     value,
     source,
   };
@@ -36,7 +36,7 @@ export class VirtualStore {
     for (let passedMs = 0; passedMs < minutes * minuteMs; passedMs += stepMs) {
       this.wallMs += stepMs;
       this.monotonicMs += stepMs;
-      this.store.record(this.#recorder.measure(read(), this.monotonicMs), true, this);
+      this.store.record(this.#recorder.measure(read(), this.monotonicMs), true, this, this.#recorder.gaps);
       await this.store.settled();
     }
   }

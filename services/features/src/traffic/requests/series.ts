@@ -6,6 +6,8 @@ import { sumOf } from '../../records/request-counts.js';
 import { stepMs } from './counts.js';
 import type { OwnCounter } from './own-counters.js';
 
+const unknownMs = 3 * 60_000;
+
 const measures = [
   { count: 'requests', name: 'requests', help: 'Requests to a site that the routers of this machine have counted' },
   { count: 'failed', name: 'failed_requests', help: 'Requests to a site that got a status from 500 on' },
@@ -47,24 +49,26 @@ export class RequestSeries {
 
   /** Call this method after each step. The totals change only then, so the recorder gets the rates. */
   update(counters: readonly OwnCounter[], nowMs: number): void {
-    const fresh = counters.filter(({ judge }) => nowMs - judge.countedAtMs < stepMs);
+    const isFresh = ({ judge }: OwnCounter): boolean => nowMs - judge.countedAtMs < stepMs;
+    // A site that has had no count for minutes has left this machine, and its rate is no longer unknown.
+    const recent = counters.filter(({ judge }) => nowMs - judge.countedAtMs < unknownMs);
     const known = this.#metrics;
     this.#metrics = new Map();
     this.readings = measures.flatMap((measure) =>
-      bySite(fresh, measure).map(([site, own]) => {
+      bySite(recent, measure).map(([site, own]) => {
         const key = `${measure.name} ${site}`;
         const metric = known.get(key) ?? {
           name: `starling.site.${measure.name}`,
           attributes: { site },
           unit: '{request}/s',
           type: 'gauge',
-          isZeroWhenAbsent: true,
         };
         this.#metrics.set(key, metric);
-        const value = sumOf(own, ({ judge: { latest } }) =>
+        const fresh = own.filter(isFresh);
+        const rate = sumOf(fresh, ({ judge: { latest } }) =>
           latest ? latest.counts[measure.count] / latest.seconds : 0,
         );
-        return { metric, value, source: 'requests' };
+        return { metric, value: fresh.length === 0 ? undefined : rate, source: 'requests' };
       }),
     );
   }

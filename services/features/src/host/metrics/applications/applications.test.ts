@@ -8,6 +8,7 @@ import { readPage } from '../../../platform/probes/read-page.js';
 import { VirtualTime } from '../../../platform/virtual-time.fixture.js';
 import { selectSeries } from '../selection.js';
 import { Applications } from './applications.js';
+import { openMetricsPage, openTelemetryPage, pythonPage } from './client-pages.fixture.js';
 import type { Page, Target } from './target.js';
 
 let pages: Record<string, string | ((response: ServerResponse) => void)>;
@@ -38,7 +39,7 @@ beforeEach(() => {
 function target(id: string, service = 'shop/web', more: Partial<Page> = {}): Target {
   const { port } = server.address() as AddressInfo;
   const page = { address: '127.0.0.1', port, path: `/${id}`, selection: [], isStillOwn: () => true, ...more };
-  return { id, service, isReady: true, page };
+  return { id, name: id, service, isReady: true, page };
 }
 
 /** Scrapes, and lets the time pass until the next round. */
@@ -110,9 +111,10 @@ it('a starting replica does not double a gauge, and a failing replica does not h
   expect(Object.values(values())).toEqual([50]);
   pages = { a: 'queue_length 50\n' };
   await rounds([target('a'), target('b')]);
-  expect([values(), gaps()]).toEqual([{}, []]);
+  expect([values(), gaps()]).toStrictEqual([{ 'queue_length{service="shop/web"}': undefined }, []]);
   await rounds([target('a'), target('b')], 8);
   expect([Object.values(values()), gaps()]).toEqual([[50], ['shop/web: HTTP status 404']]);
+  expect(applications.series()).toMatchObject([{ isCut: true }]);
 });
 
 it('only the selected metrics are kept, and a name that the page lacks is listed', async () => {
@@ -165,13 +167,19 @@ it('a large page and a metric with many labels take only their share', async () 
     many: `${lines(900, (i) => `visits{user="${i}"} 1`)}queue_length 2\n`,
   };
   await rounds([target('large', 'large'), target('many', 'many')]);
-  expect(gaps()).toEqual(['large: only the first 4 MiB are read', 'many: only 500 of its series are kept']);
+  expect(gaps()).toEqual([
+    'large: only the first 4 MiB are read',
+    'many: only 500 of its series are kept, which cuts visits',
+  ]);
   expect(values()).toMatchObject({ 'queue_length{service="large"}': 1, 'queue_length{service="many"}': 2 });
   expect(applications.series()).toHaveLength(501);
-  const waiting = (id: string, service: string): Target => ({ id, service, isReady: false, page: null });
+  const waiting = (id: string, service: string): Target => ({ id, name: id, service, isReady: false, page: null });
   const crowd = Array.from({ length: 200 }, (_, i) => waiting(`${i}`, i < 18 ? `app-${i}` : 'crowd'));
   await rounds([...crowd, target('many', 'many')]);
-  expect(gaps()).toEqual(['many: only 250 of its series are kept', 'crowd: a node reads 128 containers or pods']);
+  expect(gaps()).toEqual([
+    'many: only 250 of its series are kept, which cuts visits',
+    'crowd: a node reads 128 containers or pods',
+  ]);
 });
 
 it('an alert outlasts a deployment, reports a lasting failure, and ends when the application has left', async () => {
@@ -199,4 +207,87 @@ it('an alert outlasts a deployment, reports a lasting failure, and ends when the
   monitor = new ConditionMonitor({ long: rule }, { saved });
   expect(await conditionsAfter([], 12)).toEqual(['long:shop/web']);
   expect(await conditionsAfter([], 12)).toEqual([]);
+});
+
+it('a counter that is absent for a moment is unknown meanwhile, and then continues where it was', async () => {
+  const totals: (number | undefined)[] = [];
+  for (const total of [5e6, 5e6 + 150, null, 5e6 + 450]) {
+    pages = { a: total === null ? 'database_up 0\n' : `commits_total ${total}\n` };
+    await rounds([target('a')]);
+    totals.push(values()['commits_total{service="shop/web"}']);
+  }
+  expect(totals).toEqual([undefined, 150, undefined, 450]);
+});
+
+it('a counter for which several workers answer in turn is unknown, and a gap', async () => {
+  for (let round = 0; round < 10; round++) {
+    pages = { a: `views_total ${2e5 + 40 * round + 900 * (round % 2)}\n` };
+    await rounds([target('a')]);
+  }
+  expect([Object.values(values()), gaps()]).toEqual([
+    [undefined],
+    [expect.stringContaining('views_total keeps falling')],
+  ]);
+});
+
+it('the table of metrics decides how replicas combine, and a gauge of unknown meaning is stored for each replica', async () => {
+  const page = (n: number): string =>
+    `latency_milliseconds ${200 * n}\nrequests_seconds_max ${n}\nlast_success_timestamp ${1.8e9 + n}\nwear ${n}\n`;
+  pages = { a: page(1), b: page(2) };
+  await rounds([target('a'), target('b')]);
+  expect(values()).toEqual({
+    'latency_milliseconds{service="shop/web"}': 300,
+    'requests_seconds_max{service="shop/web"}': 2,
+    'last_success_timestamp{service="shop/web"}': 1.8e9 + 2,
+    'wear{service="shop/web"}': 1,
+    'wear{service="shop/web",starling.replica_number="2"}': 2,
+  });
+  expect(applications.readings().at(-1)).toMatchObject({ metric: { name: 'wear' }, value: 3 });
+});
+
+it('labels that are masked keep their series apart', async () => {
+  pages = { a: lines(3, (i) => `loss_ratio{target="192.0.2.${i}"} ${Number(i === 1)}`) };
+  await rounds([target('a')], 2);
+  expect(values()).toEqual({
+    'loss_ratio{service="shop/web",target="ADDRESS"}': 0,
+    'loss_ratio{service="shop/web",target="ADDRESS (2)"}': 1,
+    'loss_ratio{service="shop/web",target="ADDRESS (3)"}': 0,
+  });
+});
+
+it('an untyped series that keeps rising also gets a rate', async () => {
+  for (let round = 0; round < 7; round++) {
+    pages = { a: `# TYPE queries untyped\nqueries ${1e9 + 750 * round}\n# TYPE busy untyped\nbusy ${round % 3}\n` };
+    await rounds([target('a')]);
+  }
+  expect(Object.entries(values()).filter(([id]) => id.includes(':rate'))).toEqual([
+    ['queries:rate{service="shop/web"}', 1_500],
+  ]);
+});
+
+it('a redirect to the path with a final slash gets that remedy', async () => {
+  pages = { a: (response) => void response.writeHead(307, { location: '/a/' }).end() };
+  await rounds([target('a')], 9);
+  expect(gaps()).toEqual([expect.stringContaining('try the path with a final slash')]);
+});
+
+it('the pages of real client libraries are kept whole, without their times of creation', async () => {
+  pages = { python: pythonPage, open: openMetricsPage, otel: openTelemetryPage };
+  await rounds([target('python', 'python'), target('open', 'open', { selection: ['orders'] }), target('otel', 'otel')]);
+  const names = applications
+    .series()
+    .map(({ metric: { name, attributes } }) =>
+      [name, attributes['service'], attributes['error_type']].join(' ').trim(),
+    );
+  expect(names.sort()).toEqual([
+    'http_server_request_duration_count otel',
+    'http_server_request_duration_count otel 500',
+    'http_server_request_duration_sum otel',
+    'http_server_request_duration_sum otel 500',
+    'orders_total open',
+    'orders_total python',
+    'wait_seconds_count python',
+    'wait_seconds_sum python',
+  ]);
+  expect([gaps(), Object.keys(values()).join().includes('otel_scope')]).toEqual([[], false]);
 });

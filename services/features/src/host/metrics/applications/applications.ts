@@ -2,11 +2,12 @@
 import { groupBy } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import { applicationSource } from '../../../core/application-source.js';
-import type { SeriesReading } from '../../../core/series.js';
+import type { ReplicaValue, SeriesReading } from '../../../core/series.js';
 import type { Probes } from '../../../platform/probes/probes.js';
 import type { RankedReading } from '../reading.js';
-import { type CombinedSeries, combineSamples, heldMs, inTurns } from './combined-series.js';
+import { type CombinedSeries, combineSamples, heldMs, inTurns, type ReplicaSample } from './combined-series.js';
 import { Replica, type Scrape } from './replica.js';
+import { SeriesNames } from './series-names.js';
 import type { Obstacle, Target } from './target.js';
 
 export const applicationLimits = { replicas: 128, seriesOfOne: 500, seriesOfAll: 5_000 } as const;
@@ -56,87 +57,132 @@ export class Applications {
   /** Returns the series for the recorder. */
   series(): SeriesReading[] {
     const nowMs = this.#tools.clock.now().monotonicMs;
-    return [...this.#byService.values()].flatMap(({ series, source, isKnown }) =>
-      isKnown ? series.map((one) => ({ metric: one.recorded, value: one.valueAt(nowMs), source })) : [],
+    return [...this.#byService.values()].flatMap(({ series, source, state, cutMetrics }) =>
+      series.flatMap((one) => {
+        // An application that has left has no gauges, and its counters are at rest.
+        if (state === 'left' && one.metric.type === 'gauge') return [];
+        const isCut = cutMetrics.has(one.metric.name);
+        const isKnown = state === 'known' || state === 'left';
+        return one
+          .readRecorded(nowMs)
+          .map(({ metric, value }) => ({ metric, value: isKnown ? value : undefined, source, isCut }));
+      }),
     );
   }
 
   /** Returns the series for the rules. An unknown value with a reason keeps a condition, and raises no `no-data`. */
   readings(): RankedReading[] {
     const nowMs = this.#tools.clock.now().monotonicMs;
-    return [...this.#byService.values()].flatMap(({ series, source, isKnown, isLost }) => {
+    return [...this.#byService.values()].flatMap(({ series, source, state }) => {
       const sources = [source];
       return series.map((one): RankedReading => {
-        const value = isKnown ? one.valueAt(nowMs) : undefined;
-        const reason = value === undefined && !isLost ? 'the application gives no value at present' : undefined;
-        return { metric: one.metric, value, reason, sources, rank: 'application' };
+        const value = state === 'known' ? one.read('rules', nowMs) : undefined;
+        const reason =
+          value === undefined && state !== 'lost' ? 'the application gives no value at present' : undefined;
+        const replicas = (): readonly ReplicaValue[] =>
+          one.readReplicas(nowMs).map((replica) => (state === 'known' ? replica : { ...replica, value: undefined }));
+        return { metric: one.metric, value, reason, sources, replicas, rank: 'application' };
       });
     });
   }
 }
 
+/**
+ * `left`: no replica is on this machine. `lost`: a ready replica has failed for longer than any deployment, and no other
+ * replica gives values. `unknown`: the last round lacked values for another reason.
+ */
+type ApplicationState = 'known' | 'unknown' | 'left' | 'lost';
+
+interface Result extends Scrape {
+  readonly target: Target;
+  readonly replica: Replica;
+}
+
 class Application {
   readonly source: string;
   series: readonly CombinedSeries[] = [];
+  /** The names of the metrics of which some series are left out. */
+  cutMetrics: ReadonlySet<string> = new Set();
   obstacle: Obstacle | null = null;
-  /** False if the last round gave no values. */
-  isKnown = false;
-  /** True if a ready replica has failed for longer than any deployment, and no other replica gives values. */
-  isLost = false;
+  state: ApplicationState = 'unknown';
   seenAtMs = 0;
-  readonly #service: string;
-  #replicas: ReadonlyMap<string, Replica> = new Map();
+  readonly #names: SeriesNames;
+  /** The replicas by their ids, oldest first. */
+  readonly #replicas = new Map<string, Replica>();
 
   constructor(service: string) {
-    this.#service = service;
+    this.#names = new SeriesNames(service);
     this.source = applicationSource(service);
   }
 
   async scrape(targets: readonly Target[], room: number, { readPage, clock }: Tools): Promise<void> {
-    const pairs = targets.map((target) => ({
-      target,
-      replica: this.#replicas.get(target.id) ?? new Replica(this.#service),
-    }));
-    this.#replicas = new Map(pairs.map(({ target, replica }) => [target.id, replica]));
+    const roundMs = clock.now().monotonicMs;
     const results = await Promise.all(
-      pairs.map(async ({ target: { page, isReady }, replica }) => {
-        const scrape: Scrape =
-          page === null || 'reason' in page ? { samples: null, obstacle: page } : await replica.scrape(page, readPage);
-        return { ...scrape, isReady, replica };
+      this.#pair(targets).map(async ([target, replica]): Promise<Result> => {
+        const { page } = target;
+        const isReadable = page !== null && !('reason' in page);
+        const scrape = isReadable ? await replica.scrape(page, readPage, roundMs) : { samples: null, obstacle: page };
+        return { ...scrape, target, replica };
       }),
     );
     const nowMs = clock.now().monotonicMs;
-    for (const { replica, samples, obstacle, isReady } of results)
-      replica.failingSinceMs =
-        samples === null && obstacle !== null && isReady ? (replica.failingSinceMs ?? nowMs) : null;
-    const failedMs = ({ failingSinceMs }: Replica): number => (failingSinceMs === null ? -1 : nowMs - failingSinceMs);
-    const answered = results.filter(({ samples }) => samples !== null);
-    if (answered.length > 0)
-      for (const { replica, samples } of results)
-        replica.missedRounds = samples === null ? replica.missedRounds + 1 : 0;
-    // A sum without a replica that has only just failed would be too low, and could resolve an alert.
-    const isPartial = results.some(
-      ({ replica }) => replica.hasAnswered && failedMs(replica) >= 0 && failedMs(replica) < startupMs,
+    for (const { replica, samples, obstacle, target } of results) {
+      const isFailing = samples === null && obstacle !== null && target.isReady;
+      replica.failingSinceMs = isFailing ? (replica.failingSinceMs ?? nowMs) : null;
+      replica.hasMissedRound = samples === null;
+    }
+    this.state = stateOf(results, nowMs);
+    const obstacles = results.flatMap(({ obstacle, replica }) =>
+      obstacle?.reason === 'app-metrics-unreadable' && failedMs(replica, nowMs) < startupMs ? [] : (obstacle ?? []),
     );
-    this.isKnown = answered.length > 0 && !isPartial;
-    this.isLost = answered.length === 0 && results.some(({ replica }) => failedMs(replica) >= heldMs);
-    const lasting = results.filter(
-      ({ obstacle, replica }) => obstacle?.reason !== 'app-metrics-unreadable' || failedMs(replica) >= startupMs,
-    );
-    const obstacles = lasting.flatMap(({ obstacle }) => obstacle ?? []);
-    if (answered.length > 0) obstacles.push(...this.#combine(answered, room, nowMs));
+    if (results.some(({ samples }) => samples !== null)) obstacles.push(...this.#combine(results, room, nowMs));
     // A name that is still absent is harmless, and must not hide another obstacle.
     this.obstacle = obstacles.find(({ reason }) => reason !== 'app-metrics-absent') ?? obstacles[0] ?? null;
   }
 
-  #combine(answered: readonly (Scrape & { readonly isReady: boolean })[], room: number, nowMs: number): Obstacle[] {
-    // During a rollout, the new pod starts beside the old pod. Both may report the length of the same queue.
-    const hasReady = answered.some(({ isReady }) => isReady);
-    const counted = answered.flatMap(({ samples, isReady }) =>
-      (samples ?? []).filter(({ metric }) => isReady || !hasReady || metric.type === 'counter'),
-    );
-    const { series, offered } = combineSamples(this.series, counted, room, nowMs);
-    this.series = series;
-    return offered > room ? [{ reason: 'app-metrics-limit', text: `only ${room} of its series are kept` }] : [];
+  #pair(targets: readonly Target[]): [Target, Replica][] {
+    const byId = new Map(targets.map((target) => [target.id, target]));
+    for (const id of this.#replicas.keys()) if (!byId.has(id)) this.#replicas.delete(id);
+    for (const id of byId.keys()) if (!this.#replicas.has(id)) this.#replicas.set(id, new Replica(this.#names));
+    return Array.from(this.#replicas, ([id, replica]) => [byId.get(id) as Target, replica]);
   }
+
+  #combine(results: readonly Result[], room: number, nowMs: number): Obstacle[] {
+    // During a rollout, the new pod starts beside the old pod. Both may report the length of the same queue.
+    const hasReady = results.some(({ samples, target }) => samples !== null && target.isReady);
+    const counted = results.flatMap(({ samples, target }): ReplicaSample[] =>
+      (samples ?? [])
+        .filter(({ metric }) => target.isReady || !hasReady || metric.type === 'counter')
+        .map((sample) => ({ ...sample, replica: target.name })),
+    );
+    const replicas = new Set(results.map(({ target }) => target.name));
+    const round = { samples: counted, replicas, isWhole: this.state === 'known', atMs: nowMs };
+    const { series, cutMetrics } = combineSamples(this.series, round, room);
+    this.series = series;
+    // After two minutes, the sums continue without a replica that cannot be read.
+    const lacksReplica = round.isWhole && results.some(({ replica }) => failedMs(replica, nowMs) >= startupMs);
+    const cutByPages = lacksReplica
+      ? series.map(({ metric }) => metric.name)
+      : results.flatMap((result) => result.cutMetrics ?? []);
+    this.cutMetrics = new Set([...cutMetrics, ...cutByPages]);
+    const [name] = cutMetrics;
+    if (name === undefined) return [];
+    const others = cutMetrics.length > 1 ? ` and ${cutMetrics.length - 1} more` : '';
+    return [{ reason: 'app-metrics-limit', text: `only ${room} of its series are kept, which cuts ${name}${others}` }];
+  }
+}
+
+/** Returns -1 for a replica that is not failing. */
+function failedMs({ failingSinceMs }: Replica, nowMs: number): number {
+  return failingSinceMs === null ? -1 : nowMs - failingSinceMs;
+}
+
+function stateOf(results: readonly Result[], nowMs: number): ApplicationState {
+  if (results.every(({ target }) => target.page === null)) return 'left';
+  if (results.every(({ samples }) => samples === null))
+    return results.some(({ replica }) => failedMs(replica, nowMs) >= heldMs) ? 'lost' : 'unknown';
+  // A sum without a replica that has only just failed would be too low, and could resolve an alert.
+  const hasJustFailed = ({ replica }: Result): boolean =>
+    replica.hasAnswered && replica.failingSinceMs !== null && failedMs(replica, nowMs) < startupMs;
+  return results.some(hasJustFailed) ? 'unknown' : 'known';
 }

@@ -29,7 +29,7 @@ export async function findContainerTargets(host: ContainerHost, followsPrometheu
     const declaration = metricsLabels && !isOneOff ? readDeclaration(metricsLabels, [], followsPrometheus) : null;
     if (declaration === null) continue;
     const isReady = !container.isStarting && !container.isUnhealthy;
-    const common = { id, service: serviceNameOf(replicaOf ?? unit), isReady };
+    const common = { id, name: serviceNameOf(unit), service: serviceNameOf(replicaOf ?? unit), isReady };
     const isStillOwn = (): boolean => stillRuns(engine, container);
     if (!declaration.ok) targets.push({ ...common, page: badLabel(declaration.reason) });
     // While the engine is silent, nobody knows which container has which address.

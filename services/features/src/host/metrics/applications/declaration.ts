@@ -34,7 +34,8 @@ export function readDeclaration(
   followsPrometheus: boolean,
 ): Result<Declaration> | null {
   const isScraped = followsPrometheus && labels['prometheus.io/scrape']?.trim().toLowerCase() === 'true';
-  const text = labels[metricsLabel] ?? (isScraped ? 'on' : 'off');
+  // In a list of labels, Compose takes the quotation marks around a value as a part of that value.
+  const text = labels[metricsLabel]?.replace(/^\s*(["'])(.*)\1\s*$/s, '$2') ?? (isScraped ? 'on' : 'off');
   if (text.length > maxMetricsLabelLength)
     return failure(`${metricsLabel} has more than ${maxMetricsLabelLength} characters`);
   const [first = '', ...words] = text.trim().split(/\s+/);

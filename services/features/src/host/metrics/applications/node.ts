@@ -19,9 +19,9 @@ import { scanIntervalMs } from '../../../platform/machine/machine.js';
 import { consumerSettings, publishesNames } from '../../../platform/machine/settings.js';
 import { probeSettings } from '../../../platform/probes/settings.js';
 import { Applications } from './applications.js';
-import { scrapeIntervalMs } from './combined-series.js';
 import { findContainerTargets } from './container-targets.js';
 import { findPodTargets } from './pod-targets.js';
+import { scrapeIntervalMs } from './rising-total.js';
 import type { Obstacle, Target } from './target.js';
 
 const settings = {

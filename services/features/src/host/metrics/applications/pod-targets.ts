@@ -18,7 +18,7 @@ export function findPodTargets(sources: PodSources, followsPrometheus: boolean):
     const declaration = metricsLabels && isWanted ? readDeclaration(metricsLabels, ports, followsPrometheus) : null;
     if (declaration === null) return [];
     const page = declaration.ok ? pageOf(pod, declaration.value, sources) : badLabel(declaration.reason);
-    return { id: uid, service: workloadOfPod(name), isReady, page };
+    return { id: uid, name, service: workloadOfPod(name), isReady, page };
   });
 }
 

@@ -17,6 +17,8 @@ export interface Page extends Declaration {
 /** One container or pod that has asked to be read. */
 export interface Target {
   readonly id: string;
+  /** The name of the container or pod, such as `shop/api-2`. */
+  readonly name: string;
   /** The lasting name, which all replicas share, such as `shop/api`. */
   readonly service: string;
   /** False while the container or pod starts or is unhealthy. A failed request is then no gap. */

@@ -6,10 +6,12 @@
  *     row   = u32 CRC-32 | u32 sequence | u32 interval | u32 seconds | 8 zero bytes | 200 cells
  *     cell  = 20 bits mean | 20 bits maximum (value-code.ts)
  *
+ * A cell without a mean, but with a maximum, marks a series that existed in the interval and had no value.
  * Entry n names the series of cell n. The file has no header, and each entry and each row has its own checksum, so damage
  * costs only the damaged part. A row holds one interval of all series, so a minute changes one kilobyte of the file.
  */
 import { crc32 } from 'node:zlib';
+import { combinationOf } from '@starling/contract';
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
 import { missingCode } from '../value-code.js';
 
@@ -40,6 +42,7 @@ export interface SeriesDefinition {
   readonly attributes: Readonly<Record<string, string>>;
   readonly unit: string;
   readonly source: string;
+  /** True for an amount or a rate, whose mean in a row counts the time of its absence as zero. */
   readonly isZeroWhenAbsent: boolean;
 }
 
@@ -66,6 +69,10 @@ function seal(block: Uint8Array): Uint8Array {
 
 function isIntact(block: Uint8Array): boolean {
   return viewOf(block).getUint32(0) === crc32(block.subarray(4));
+}
+
+export function addsUp(name: string, unit: string): boolean {
+  return combinationOf(name, unit) === 'sum';
 }
 
 /** Returns the name under which a source is stored. */
@@ -97,9 +104,18 @@ export function decodeEntry(block: Uint8Array): Entry | null {
   if (!isIntact(block)) return null;
   const reader = new Reader(block, entryHeaderBytes);
   const text = (): string => reader.text(entryBytes);
-  const head = { isZeroWhenAbsent: (reader.u8() & 1) === 1, name: text(), unit: text(), source: text() };
+  // Only release 0.7.0 reads the flags, of which the first is `isZeroWhenAbsent`.
+  reader.u8();
+  const head = { name: text(), unit: text(), source: text() };
   const attributes = Object.fromEntries(Array.from({ length: reader.u8() }, () => [text(), text()] as const));
-  return reader.failed ? null : { ...head, attributes, firstSequence: viewOf(block).getUint32(4) };
+  return reader.failed
+    ? null
+    : {
+        ...head,
+        attributes,
+        isZeroWhenAbsent: addsUp(head.name, head.unit),
+        firstSequence: viewOf(block).getUint32(4),
+      };
 }
 
 /** @param codesOf returns the codes of a slot's mean and maximum, or null if the slot has no value */
@@ -134,6 +150,18 @@ export function meanCodeAt(row: Uint8Array, slot: number): number {
 export function maximumCodeAt(row: Uint8Array, slot: number): number {
   const at = rowHeaderBytes + slot * cellBytes;
   return (((row[at + 2] as number) & 15) << 16) | ((row[at + 3] as number) << 8) | (row[at + 4] as number);
+}
+
+export const unknownCell = [missingCode, 1] as const;
+
+/** Returns true if the series that the slot holds at present existed in the row, but had no value. */
+export function isUnknown(
+  row: Uint8Array,
+  { sequence }: RowHeader,
+  series: Entry & { readonly slot: number },
+): boolean {
+  const { slot, firstSequence } = series;
+  return sequence >= firstSequence && meanCodeAt(row, slot) === missingCode && maximumCodeAt(row, slot) !== missingCode;
 }
 
 /** Returns true if the row has a value of the series that the slot holds at present. */

@@ -49,6 +49,10 @@ export class Ring {
     return this.#intervals.includes(interval);
   }
 
+  hasRowBefore(unixMs: number): boolean {
+    return this.#intervals.some((interval) => interval > 0 && interval * this.stepMs < unixMs);
+  }
+
   append(row: Uint8Array, { sequence, interval }: RowHeader): void {
     this.#intervals[this.#next] = interval;
     this.#unsaved.set(this.#next, row);

@@ -18,22 +18,25 @@ const forgottenMinutes = 30 * 1_440;
 /**
  * Returns the series that a new series of the source replaces, or undefined if the new series must wait.
  *
- * 1. An ended series goes first. A source takes a recently ended series only from itself or from a larger source, so that
- *    a source with ever new names destroys only its own past.
- * 2. Otherwise the largest source gives up its youngest series, until both sources have equal shares.
+ * 1. A series that ended a month ago goes first.
+ * 2. Otherwise only the largest source loses a series, so that a nightly job keeps its past beside a large exporter. That
+ *    source gives up the series that ended first, or else its youngest series, until both sources have equal shares.
  */
 export function chooseReplaced<Series extends Occupant>(all: readonly Series[], source: string): Series | undefined {
+  const forgotten = longestIdleOf(all, forgottenMinutes);
+  if (forgotten !== undefined) return forgotten;
   const bySource = groupBy(all, (series) => series.source);
   // The machine's own metrics may take a double share.
   const shareOf = (name: string): number => (bySource.get(name)?.length ?? 0) / (name === machineSource ? 2 : 1);
-  const ownShare = shareOf(source);
-  const ended = all.filter(
-    (series) =>
-      series.idleMinutes >= forgottenMinutes ||
-      (series.idleMinutes >= endedMinutes && shareOf(series.source) >= ownShare),
-  );
-  if (ended.length > 0) return ended.reduce((a, b) => (b.idleMinutes > a.idleMinutes ? b : a));
   const largest = [...bySource.keys()].reduce((a, b) => (shareOf(b) > shareOf(a) ? b : a), source);
-  if (shareOf(largest) <= ownShare + 1) return undefined;
+  const ofLargest = bySource.get(largest) ?? [];
+  const ended = longestIdleOf(ofLargest, endedMinutes);
+  if (ended !== undefined) return ended;
+  if (shareOf(largest) <= shareOf(source) + 1) return longestIdleOf(bySource.get(source) ?? [], endedMinutes);
   return bySource.get(largest)?.reduce((a, b) => (b.ageMinutes <= a.ageMinutes ? b : a));
+}
+
+function longestIdleOf<Series extends Occupant>(all: readonly Series[], minMinutes: number): Series | undefined {
+  const idle = all.filter(({ idleMinutes }) => idleMinutes >= minMinutes);
+  return idle.length === 0 ? undefined : idle.reduce((a, b) => (b.idleMinutes > a.idleMinutes ? b : a));
 }

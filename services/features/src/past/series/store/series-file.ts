@@ -11,6 +11,7 @@ import {
   type Entry,
   entryBytes,
   hasValue,
+  isUnknown,
   maximumCodeAt,
   meanCodeAt,
   type RowHeader,
@@ -20,7 +21,7 @@ import {
 } from './layout.js';
 import { OpenInterval } from './open-interval.js';
 import { Ring } from './ring.js';
-import { type Statistic, StepTotals } from './step-totals.js';
+import { type ReadOptions, type Statistic, type StepRange, StepTotals } from './step-totals.js';
 
 export interface SlotSeries extends Entry {
   readonly slot: number;
@@ -28,14 +29,7 @@ export interface SlotSeries extends Entry {
   lastSequence: number;
 }
 
-/** Equal steps. The start and the step are multiples of a minute. */
-export interface StepRange {
-  readonly fromMs: number;
-  readonly stepMs: number;
-  readonly steps: number;
-}
-
-export type { Statistic };
+export type { ReadOptions, Statistic, StepRange };
 
 interface Tier {
   readonly ring: Ring;
@@ -98,12 +92,20 @@ export class SeriesFile {
     return series;
   }
 
-  /** Counts `seconds` of measuring in the given minute, which is a Unix time divided by a minute. */
-  advance(minute: number, seconds: number): void {
+  /**
+   * Counts `seconds` of measuring in the given minute, which is a Unix time divided by a minute.
+   * @param surveyedSeconds the time for which this measurement tells which series exist
+   */
+  advance(minute: number, seconds: number, surveyedSeconds: number): void {
     const { open } = this.#tiers[0];
     open.sequence = this.#sequence;
     open.interval = minute;
     open.seconds += seconds;
+    open.surveyedSeconds += surveyedSeconds;
+  }
+
+  addPresence({ slot }: SlotSeries, seconds: number): void {
+    this.#tiers[0].open.addPresence(slot, seconds);
   }
 
   hasValueInMinute({ slot }: SlotSeries): boolean {
@@ -121,14 +123,13 @@ export class SeriesFile {
     this.#sequence += 1;
   }
 
-  #rowOf(level: number, open: OpenInterval): Uint8Array {
-    // Within a minute, the weights of the series differ only by their rates of measurement.
-    return open.toRow((slot) => level > 0 && this.slots[slot]?.isZeroWhenAbsent === true);
+  #rowOf(open: OpenInterval): Uint8Array {
+    return open.toRow((slot) => this.slots[slot]?.isZeroWhenAbsent === true);
   }
 
   #close(level: number): void {
     const { ring, open } = this.#tiers[level] as Tier;
-    const row = this.#rowOf(level, open);
+    const row = this.#rowOf(open);
     const header = decodeRowHeader(row) as RowHeader;
     open.clear();
     // Each step of the clock ends an interval. If every short piece got a row, a clock that keeps jumping between two days
@@ -148,9 +149,13 @@ export class SeriesFile {
     open.sequence = header.sequence;
     open.interval = interval;
     open.seconds += header.seconds;
+    open.surveyedSeconds += header.seconds;
     for (const series of this.slots) {
-      if (series === undefined || !hasValue(row, header, series)) continue;
+      if (series === undefined) continue;
       const { slot } = series;
+      if (isUnknown(row, header, series)) open.addPresence(slot, header.seconds);
+      if (!hasValue(row, header, series)) continue;
+      open.addPresence(slot, header.seconds);
       open.add(slot, decodeValue(meanCodeAt(row, slot)), decodeValue(maximumCodeAt(row, slot)), header.seconds);
     }
   }
@@ -169,22 +174,23 @@ export class SeriesFile {
     for (const { onSaved } of rows) onSaved();
   }
 
-  /** Returns the values of each series in the range, with NaN where nothing is known. */
-  async read(wanted: readonly SlotSeries[], range: StepRange, statistic: Statistic): Promise<Float64Array[]> {
+  /** Adds up the rows of the range. */
+  async read(wanted: readonly SlotSeries[], range: StepRange, statistic: Statistic): Promise<StepTotals> {
     const { fromMs, stepMs, steps } = range;
-    const totals = new StepTotals(wanted, steps, statistic);
+    const totals = new StepTotals(wanted, range, statistic);
     const addRow = (row: Uint8Array, header: RowHeader, rowStepMs: number): void => {
       const step = Math.floor((header.interval * rowStepMs - fromMs) / stepMs);
-      if (step >= 0 && step < steps) totals.addRow(step, row, header);
+      if (step >= 0 && step < steps) totals.addRow(step, row, header, rowStepMs);
     };
     const level = levelOf(range);
-    for (const [finer, { open, ring }] of this.#tiers.slice(0, level + 1).entries()) {
-      const row = open.seconds > 0 ? this.#rowOf(finer, open) : null;
+    for (const { open, ring } of this.#tiers.slice(0, level + 1)) {
+      const row = open.seconds > 0 ? this.#rowOf(open) : null;
       if (row !== null) addRow(row, decodeRowHeader(row) as RowHeader, ring.stepMs);
     }
     const { ring } = this.#tiers[level];
     await ring.read(fromMs, fromMs + steps * stepMs, (row, header) => addRow(row, header, ring.stepMs));
-    return wanted.map((_, index) => totals.valuesOf(index));
+    totals.hasEarlierRows = ring.hasRowBefore(fromMs);
+    return totals;
   }
 }
 

@@ -138,3 +138,13 @@ it('a source with ever new names replaces its own ended series, and spares the e
     5, 0, 195,
   ]);
 });
+
+it('a new series takes its slot from the largest source, so that a nightly job keeps its past', async () => {
+  const machine = await new VirtualStore().start(200);
+  const tables = many(199, 'tables');
+  await machine.run(1, () => [usage('backup', 5), ...tables]);
+  await machine.run(65, () => tables);
+  await machine.run(1, () => [usage('cleanup', 1), ...tables]);
+  expect([(await machine.values(1, 1))['backup'], countOf(machine, 'services')]).toEqual([[5], 2]);
+  expect(machine.store.cutAtMs('memory')).toBe(machine.wallMs);
+});

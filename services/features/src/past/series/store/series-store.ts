@@ -1,11 +1,19 @@
 /** Keeps a year of this node's series in up to ten files. A file is added when the others are full and the disk has room. */
 import { groupBy, isTimestamp } from '@starling/contract';
-import { metricId, type Now } from '@starling/gossip';
+import { BoundedMap, metricId, type Now } from '@starling/gossip';
 import type { BlockStorage } from '../../../core/block-storage.js';
-import type { RecordedValue } from '../../../core/series.js';
-import { encodeEntry, fileBytes, minuteMs, type SeriesDefinition, slotsPerFile, storedSourceOf } from './layout.js';
+import type { MeasurementGaps, RecordedValue } from '../../../core/series.js';
+import {
+  addsUp,
+  encodeEntry,
+  fileBytes,
+  minuteMs,
+  type SeriesDefinition,
+  slotsPerFile,
+  storedSourceOf,
+} from './layout.js';
 import { chooseReplaced } from './room.js';
-import { SeriesFile, type SlotSeries, type Statistic, type StepRange } from './series-file.js';
+import { type ReadOptions, SeriesFile, type SlotSeries, type Statistic, type StepRange } from './series-file.js';
 
 export const maxSeries = 2_000;
 export const seriesFiles = { name: 'series-0', maxBytes: fileBytes, content: 'series of this machine' } as const;
@@ -19,6 +27,11 @@ const retryMs = 10 * minuteMs;
 const earliestTimeMs = Date.UTC(2020, 0, 1);
 /** A series that is measured less often than this keeps its value in the minutes between two measurements. */
 const rareSeconds = { min: 45, max: 150 } as const;
+
+/** After the start of the node, the sources of the series need this long for their first values. */
+const startupMs = 60_000;
+const maxCutMetrics = 2_000;
+const noGaps: MeasurementGaps = { unknown: [], cutMetrics: new Set() };
 
 export interface StoredSeries {
   readonly id: string;
@@ -47,12 +60,18 @@ export class SeriesStore {
   readonly #byValue = new WeakMap<RecordedValue, StoredSeries | null>();
   /** Until when each source that has found no slot does not search again. */
   readonly #refusedUntilMs = new Map<string, number>();
+  /** The Unix time at which each metric last lost series to a limit. */
+  readonly #cutAtMs = new BoundedMap<string, number>(maxCutMetrics);
   /** The opening of files and the saves, one after the other. */
   #work: Promise<void>;
   #isAddingFile = true;
   #addFileAtMs = 0;
   #minute = 0;
   #recordedAtMs: number | null = null;
+  #startedAtMs: number | null = null;
+  #surveyedAtMs: number | null = null;
+  /** The Unix time of the last measurement. */
+  #wallMs = 0;
   #minutesSinceSave = 0;
   #refusal: StoreObstacles['refusal'] = null;
   #openError: string | null = null;
@@ -77,30 +96,52 @@ export class SeriesStore {
     return this.#all;
   }
 
+  /** Returns the Unix time at which a limit last cost the metric a series, or 0 if that has not happened since the start. */
+  cutAtMs(metric: string): number {
+    return this.#cutAtMs.get(metric) ?? 0;
+  }
+
   /**
    * Adds one measurement.
    * @param isComplete whether the values include all series, so that new series can get their slots
    */
-  record(values: readonly RecordedValue[], isComplete: boolean, { wallMs, monotonicMs }: Now): void {
+  record(values: readonly RecordedValue[], isComplete: boolean, now: Now, gaps: MeasurementGaps = noGaps): void {
+    const { wallMs, monotonicMs } = now;
     if (wallMs < earliestTimeMs) return;
+    this.#wallMs = wallMs;
     const elapsedMs = Math.min(Math.max(1, monotonicMs - (this.#recordedAtMs ?? monotonicMs - 1_000)), minuteMs);
     this.#recordedAtMs = monotonicMs;
     // A measurement describes the time since the previous measurement.
     const minute = Math.floor((wallMs - elapsedMs / 2) / minuteMs);
     if (minute !== this.#minute) this.#closeMinute(monotonicMs);
     this.#minute = minute;
-    for (const file of this.#files.values()) file.advance(minute, elapsedMs / 1_000);
+    const surveyedSeconds = isComplete ? this.#survey(monotonicMs) : 0;
+    for (const file of this.#files.values()) file.advance(minute, elapsedMs / 1_000, surveyedSeconds);
+    if (isComplete) this.#noteGaps(gaps, surveyedSeconds, monotonicMs);
     if (isComplete && !this.#isAddingFile) this.#refusal = null;
     for (const recorded of values) {
       const series = this.#find(recorded, isComplete, monotonicMs);
-      if (series === undefined) continue;
-      const { value, seconds } = recorded;
-      series.file.add(series.entry, value, Math.min(seconds, 60));
-      series.latest ??= { value, heldUntilMs: 0 };
-      series.latest.value = value;
-      series.latest.heldUntilMs =
-        seconds > rareSeconds.min && seconds < rareSeconds.max ? monotonicMs + 1_200 * seconds : 0;
+      if (series !== undefined) addValue(series, recorded, surveyedSeconds, monotonicMs);
     }
+  }
+
+  /** Returns the time for which a complete measurement tells which series exist. */
+  #survey(nowMs: number): number {
+    const elapsedMs = Math.min(nowMs - (this.#surveyedAtMs ?? nowMs), minuteMs);
+    this.#surveyedAtMs = nowMs;
+    return elapsedMs / 1_000;
+  }
+
+  #noteGaps({ unknown, cutMetrics }: MeasurementGaps, surveyedSeconds: number, nowMs: number): void {
+    for (const metric of cutMetrics) this.#cutAtMs.set(metric, this.#wallMs);
+    const stored = unknown.flatMap(({ id, unit }) => this.#byKey.get(keyOf(id, unit)) ?? []);
+    this.#startedAtMs ??= nowMs;
+    const isStarting = nowMs - this.#startedAtMs < startupMs;
+    // The series that had values before a restart of the node have not ended, although their sources are not read yet.
+    const awaited = isStarting
+      ? [...this.#all].filter(({ latest, file, entry }) => latest === null && file.idleMinutesOf(entry) <= 2)
+      : [];
+    for (const { file, entry } of new Set([...stored, ...awaited])) file.addPresence(entry, surveyedSeconds);
   }
 
   /** Calls `visit` with the values of each series. NaN stands for a step without a value. Rejects if a file cannot be read. */
@@ -109,16 +150,18 @@ export class SeriesStore {
     range: StepRange,
     statistic: Statistic,
     visit: (series: StoredSeries, values: Float64Array) => void,
+    { isZeroWhenAbsent, unmeasured }: ReadOptions = {},
   ): Promise<void> {
     for (const [file, ofFile] of groupBy(wanted, (series) => series.file)) {
       // A series may have lost its slot while an earlier file was read.
       const present = ofFile.filter((series) => this.#all.has(series));
-      const values = await file.read(
+      const totals = await file.read(
         present.map(({ entry }) => entry),
         range,
         statistic,
       );
-      present.forEach((series, i) => visit(series, values[i] as Float64Array));
+      present.forEach((series, i) => visit(series, totals.valuesOf(i, isZeroWhenAbsent)));
+      if (unmeasured !== undefined) totals.markUnmeasured(unmeasured, this.#wallMs, file === this.#files.get(0));
     }
   }
 
@@ -152,7 +195,7 @@ export class SeriesStore {
 
   #find(recorded: RecordedValue, mayAdmit: boolean, nowMs: number): StoredSeries | undefined {
     const cached = this.#byValue.get(recorded);
-    if (cached === null) return void (this.#refusal ??= 'long-labels');
+    if (cached === null) return this.#refuse(recorded, this.#refusal ?? 'long-labels');
     if (cached !== undefined && this.#all.has(cached)) return cached;
     const { metric, unit, value, isPrivate } = recorded;
     // Four digits cannot tell two Unix times apart.
@@ -165,13 +208,14 @@ export class SeriesStore {
   #admit(recorded: RecordedValue, nowMs: number): StoredSeries | undefined {
     if (this.#isAddingFile) return undefined;
     const refusal = this.#files.size < this.#maxFiles ? 'no-room' : 'limit';
-    if ((this.#refusedUntilMs.get(recorded.source) ?? 0) > nowMs) return void (this.#refusal = refusal);
-    const { name, attributes, isZeroWhenAbsent = false } = recorded.metric;
+    if ((this.#refusedUntilMs.get(recorded.source) ?? 0) > nowMs) return this.#refuse(recorded, refusal);
+    const { name, attributes } = recorded.metric;
+    const isZeroWhenAbsent = addsUp(name, recorded.unit);
     const source = storedSourceOf(recorded.source);
     const definition: SeriesDefinition = { name, attributes, unit: recorded.unit, source, isZeroWhenAbsent };
     if (encodeEntry({ ...definition, firstSequence: 0 }) === null) {
       this.#byValue.set(recorded, null);
-      return void (this.#refusal ??= 'long-labels');
+      return this.#refuse(recorded, this.#refusal ?? 'long-labels');
     }
     for (const file of this.#files.values())
       if (file.slots.includes(undefined))
@@ -186,7 +230,13 @@ export class SeriesStore {
       return this.#register(replaced.file, replaced.file.assign(replaced.entry.slot, definition));
     for (const [other, untilMs] of this.#refusedUntilMs) if (untilMs <= nowMs) this.#refusedUntilMs.delete(other);
     this.#refusedUntilMs.set(recorded.source, nowMs + retryMs);
-    return void (this.#refusal = refusal);
+    return this.#refuse(recorded, refusal);
+  }
+
+  #refuse({ metric }: RecordedValue, refusal: StoreObstacles['refusal']): undefined {
+    this.#refusal = refusal;
+    this.#cutAtMs.set(metric.name, this.#wallMs);
+    return undefined;
   }
 
   /** Removes the series whose slot the source may take. */
@@ -204,6 +254,8 @@ export class SeriesStore {
     const series = chooseReplaced(occupants, source)?.series;
     if (series === undefined) return undefined;
     this.#all.delete(series);
+    const endedAtMs = this.#wallMs - series.file.idleMinutesOf(series.entry) * minuteMs;
+    this.#cutAtMs.set(series.entry.name, Math.max(endedAtMs, this.cutAtMs(series.entry.name)));
     const key = keyOf(series.id, series.entry.unit);
     if (this.#byKey.get(key) === series) this.#byKey.delete(key);
     return series;
@@ -256,6 +308,18 @@ export class SeriesStore {
     if (usedBytes + fileBytes > maxDiskShare * (usedBytes + (await this.#storage.freeBytes()))) return;
     this.#files.set(index, new SeriesFile(await this.#storage.create(`series-${index}`, fileBytes)));
   }
+}
+
+function addValue(series: StoredSeries, recorded: RecordedValue, surveyedSeconds: number, nowMs: number): void {
+  const { value, seconds, metric } = recorded;
+  const { file, entry } = series;
+  file.add(entry, value, Math.min(seconds, 60));
+  // The rate of a counter also covers the time in which its source has left it out.
+  const coversGap = metric.type === 'counter' && surveyedSeconds > 0;
+  file.addPresence(entry, coversGap ? Math.max(surveyedSeconds, seconds) : surveyedSeconds);
+  series.latest ??= { value, heldUntilMs: 0 };
+  series.latest.value = value;
+  series.latest.heldUntilMs = seconds > rareSeconds.min && seconds < rareSeconds.max ? nowMs + 1_200 * seconds : 0;
 }
 
 function keyOf(id: string, unit: string): string {

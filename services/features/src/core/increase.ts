@@ -1,0 +1,66 @@
+/** The one part that turns the totals of counters into increases: for collectors, applications, charts and rules. */
+
+/** A total that falls by less than this share was rounded, or has lost a part. It has not begun again at zero. */
+const smallChange = 1 / 8;
+const maxFirstEvents = 1_000;
+
+/**
+ * A program creates many counters with their first event, but an exporter may also begin to show a counter with a long past.
+ * Returns true if a counter that appears with this total counts from zero.
+ */
+export function isFirstEvents(total: number): boolean {
+  return total > 0 && total <= maxFirstEvents;
+}
+
+/** Returns by how much one counter increased since the previous total. It remembers that total while the counter is absent. */
+export class Increase {
+  /** How the last total relates to the total before it. */
+  change: 'rise' | 'dip' | 'reset' = 'rise';
+  readonly #isOfProgram: boolean;
+  #last: number | undefined;
+  /** The total before the last total, if the last total was lower. */
+  #beforeAnomaly: number | undefined;
+
+  /** @param owner a program restarts, and what it has counted since is an increase. A total of the kernel falls only by a fault. */
+  constructor(owner: 'kernel' | 'program' = 'kernel') {
+    this.#isOfProgram = owner === 'program';
+  }
+
+  /** Returns 0 for the first total, for a total that cannot be read, and for a jump beyond any real increase. */
+  next(total: number | undefined): number {
+    if (total === undefined) return 0;
+    const last = this.#last ?? total;
+    const start = this.#continuedTotal(total) ?? last;
+    // Adding such a jump to a sum would round all later increases to 0.
+    const isJump = Math.abs(total - start) > Number.MAX_SAFE_INTEGER;
+    this.#beforeAnomaly = total < last ? last : undefined;
+    this.#last = total;
+    this.change = total >= start ? 'rise' : total > start * (1 - smallChange) ? 'dip' : 'reset';
+    if (isJump) return 0;
+    return Math.max(0, this.change === 'reset' && this.#isOfProgram ? total : total - start);
+  }
+
+  /** A counter that was wrong once continues where it was. A young counter of a program soon passes that total anyway. */
+  #continuedTotal(total: number): number | undefined {
+    const before = this.#beforeAnomaly;
+    if (before === undefined || total < before) return undefined;
+    return !this.#isOfProgram || total <= before * (1 + smallChange) ? before : undefined;
+  }
+}
+
+/** Starts at the first total of a counter, and never decreases. */
+export class Total {
+  readonly #increase: Increase;
+  #total: number | undefined;
+
+  constructor(owner?: 'kernel' | 'program') {
+    this.#increase = new Increase(owner);
+  }
+
+  next(value: number | undefined): number | undefined {
+    const increase = this.#increase.next(value);
+    if (value === undefined) return undefined;
+    this.#total = this.#total === undefined ? value : this.#total + increase;
+    return this.#total;
+  }
+}

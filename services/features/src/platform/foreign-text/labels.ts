@@ -1,0 +1,26 @@
+/**
+ * Masks the private parts of a label of an application. Rules select labels by their exact text, so a label passes whole
+ * unless it has an IP address, a mail address, the credentials or the query of a URL, or a key in a path.
+ */
+import { withoutAddresses } from './addresses.js';
+import { quoteSitePath } from './paths.js';
+import { gap } from './values.js';
+
+const secretName =
+  /(?:^|[._])(?:pass(?:word|wd|phrase)?|secret|token|(?:api|access|private)_?key|authorization|cookie)$/i;
+const mailAddress =
+  /(?<![^\s/@=,;])[^\s/@=,;]+(?:@|%40)[\w-]+(?:\.[\w-]+)*\.(?!service\b|socket\b|timer\b)[a-z]{2,}\b/gi;
+const credentials = /(?<=:\/\/)\S*@|(?<![^\s/:@])[^\s/:@]+:[^\s/@]+@(?!sha256:)/g;
+const secretSetting = /(?<=\b(?:password|pwd|secret|token|key)=)[^\s;&]+/gi;
+/** A path begins a word, or follows the host of a URL. */
+const pathWithQuery = /(?<=^|\s|:\/\/[^\s/]{0,255})(?<!:\/?)(\/[^\s?#]*)([?#]\w\S*)?/g;
+
+export function quoteLabel(name: string, value: string): string {
+  if (secretName.test(name)) return gap;
+  const masked = withoutAddresses(value).replace(credentials, `${gap}@`).replace(secretSetting, gap);
+  return masked.replace(mailAddress, gap).replace(pathWithQuery, (_, path: string, query: string | undefined) => {
+    // The template of a route has signs that no real path has, as in `/users/{id}`. So each word is judged alone.
+    const words = path.replace(/[\w.-]+/g, (word) => quoteSitePath(word));
+    return query === undefined ? words : `${words}?${gap}`;
+  });
+}
