@@ -7,7 +7,8 @@ it('the requests of six nodes stay within their limits while 200 workloads are d
   const before = { ...cluster.requests };
   await cluster.fleet.run('2m');
   const perMinute = (kind: keyof typeof before): number => (cluster.requests[kind] - before[kind]) / 2;
-  expect(perMinute('pod')).toSatisfy((count: number) => count > 0 && count <= 3 * 3 * 30);
+  // The nodes watch the pods, so they read no single pod.
+  expect(perMinute('pod')).toBe(0);
   expect(perMinute('lease')).toBeLessThanOrEqual(18);
   expect(cluster.fleet.sentences()).toContain('further workloads: 170 more have no ready pod or a stuck rollout');
 });
