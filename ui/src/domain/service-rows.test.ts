@@ -54,3 +54,18 @@ it('a requested stop is red, also in its last minutes, only if it has victims', 
   });
   expect(firstRows).toEqual(['shop/db warning fails 111111', 'shop/db critical fails 111122']);
 });
+
+it.each([
+  ['failing requests', { cause: 'requests-failing', evidence: { check: 'shop.example' } }, false],
+  ['a shared counter', { cause: 'requests-failing', evidence: { countedSites: 'a.example,shop.example' } }, false],
+  ['a counter of other sites', { cause: 'requests-failing', evidence: { countedSites: 'a.example,b.example' } }, true],
+  [
+    'a certificate that expires soon',
+    { cause: 'check-certificate-expiring', evidence: { check: 'shop.example' }, statement: { timing: 'outlook' } },
+    true,
+  ],
+])('a warning about %s decides whether a site with a passing probe works', (_, fields, works) => {
+  const checks = [{ name: 'shop.example', state: 'up', durationSeconds: null }] as never;
+  const findings = [findingOf('check//requests', { ...fields, severity: 'warning', text: 'fails' } as never)];
+  expect(wholeRowsOf(0, { checks, findings }).find(({ name }) => name === 'shop.example')?.works).toBe(works);
+});

@@ -106,6 +106,7 @@ export function serviceRowsOf(sources: ServiceSources): ServiceRow[] {
     );
   };
   const findingsByRow = groupBy(findings, ownerOf);
+  const sharedFindings = findings.filter(({ evidence }) => evidence['countedSites'] !== undefined);
   const incidentsByRow = groupBy(
     incidents.filter(
       ({ untilMs, finding }) => (untilMs ?? nowMs) > nowMs - stripMinutes * minuteMs && !isNote(finding),
@@ -118,8 +119,10 @@ export function serviceRowsOf(sources: ServiceSources): ServiceRow[] {
     const row = { ...draft, service: graph.serviceOf(id) ?? id, now, strip };
     const machineState = machines.get(parseSubject(id).node)?.state ?? 'alive';
     if (machineState === 'failed' || machineState === 'left') return ofAbsentMachine(row);
-    const [finding] = findingsByRow.get(id) ?? [];
-    return finding === undefined ? row : withFinding(row, finding);
+    const own = [...(findingsByRow.get(id) ?? []), ...sharedFindings.filter((one) => isCountedIn(row, one))];
+    if (own[0] === undefined) return row;
+    const isHarmed = row.check !== undefined && own.some(harmsVisitors);
+    return { ...withFinding(row, own[0]), ...(isHarmed && { works: false }) };
   });
   const rankOf = ({ id, tone, works, check }: ServiceRow): number => {
     if (tone === 'critical' || tone === 'warning') return Number(tone === 'warning');
@@ -293,6 +296,16 @@ function ofAbsentMachine(row: ServiceRow): ServiceRow {
 /** A requested stop sends no message by itself, but is an outage once it has victims. */
 function isNote({ isQuiet, role }: Finding): boolean {
   return isQuiet === true && role !== 'cause';
+}
+
+/** Returns true if a finding is about the requests of several sites that a router counts together, and the row is such a site. */
+function isCountedIn({ check }: ServiceRow, { evidence }: Finding): boolean {
+  return check !== undefined && String(evidence['countedSites']).split(',').includes(check.name);
+}
+
+/** An outlook, such as a certificate that expires next week, leaves a site working. */
+function harmsVisitors(finding: Finding): boolean {
+  return finding.statement?.timing !== 'outlook' && !isNote(finding);
 }
 
 /** A finding is newer than the list of a host, so the finding decides if the list still says that all is well. */
