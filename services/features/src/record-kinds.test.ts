@@ -21,6 +21,7 @@ const extendedKinds = [
   'container-links',
   'container-states',
   'client-traits',
+  'reached-ports',
 ];
 /** Returns how many lists a kind has gained since its first release. */
 const additionsOf = (name: string): number => (name === 'journal' ? 2 : Number(extendedKinds.includes(name)));

@@ -10,6 +10,8 @@ export interface ReachedPort {
   readonly port: number;
   /** Since when the port has accepted no connection from the origin, by the origin's clock. 0 while the port accepts them. */
   readonly blockedSinceMs: number;
+  /** True if the server no longer reports, and the last connection attempt has failed. Releases up to 0.7.0 lack this field. */
+  readonly isLost?: boolean;
 }
 
 export const maxReachedPorts = 24;
@@ -26,11 +28,13 @@ export const reachedPortsKind: RecordKind<readonly ReachedPort[]> = {
       { server: '5f1c0a9e3b7d', port: 443, blockedSinceMs: 1_800_000_000_000 },
       { server: '0b7e41c9d2a6', port: 80, blockedSinceMs: 0 },
     ],
+    [{ server: '0b7e41c9d2a6', port: 80, blockedSinceMs: 0, isLost: true }],
   ],
   ...codecOf(
-    field.list(
-      field.object<ReachedPort>({ server: tagField, port: field.integer(65_535), blockedSinceMs: field.time }),
+    field.extendedList<ReachedPort, 'isLost'>(
+      field.object({ server: tagField, port: field.integer(65_535), blockedSinceMs: field.time }),
       maxReachedPorts,
+      { isLost: [field.boolean, false] },
     ),
   ),
 };

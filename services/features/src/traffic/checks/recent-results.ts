@@ -30,7 +30,9 @@ export class RecentResults {
       const known = places.filter(({ state }) => state !== 'unknown');
       const failingShare = known.filter(({ state }) => state === 'down').length / known.length;
       if (known.length === 0 || (isRecent && last.failingShare === failingShare)) continue;
-      const durationsMs = known.flatMap(({ vote }) => vote?.durationMs ?? []).sort((a, b) => a - b);
+      const durationsMs = known
+        .flatMap(({ vote, isHostAbsent }) => (isHostAbsent === true ? [] : (vote?.durationMs ?? [])))
+        .sort((a, b) => a - b);
       results.push({ atMs: nowMs, failingShare, durationMs: durationsMs[(durationsMs.length - 1) >> 1] });
       if (results.length > maxResults) results.shift();
     }

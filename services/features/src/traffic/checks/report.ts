@@ -42,7 +42,7 @@ export function reportCheck(verdict: CheckVerdict, view: FinderView, isStarting 
         state: place.state,
         since: vote === undefined ? null : new Date(place.sinceMs).toISOString(),
         reason: ownReason && printable(ownReason),
-        durationSeconds: vote === undefined ? null : vote.durationMs / 1_000,
+        durationSeconds: vote === undefined || place.isHostAbsent === true ? null : vote.durationMs / 1_000,
         strip: place.vote === undefined ? emptyStrip : shiftStrip(place.vote.strip, place.votedAtMs, nowMs),
       };
     });

@@ -36,7 +36,7 @@ export class VerdictMemory {
    */
   isStarting(verdict: CheckVerdict): boolean {
     const { check, state, places } = verdict;
-    if (state !== 'unknown' || places.length === 0) return false;
+    if (state !== 'unknown' || places.every(({ isHostAbsent }) => isHostAbsent)) return false;
     if (places.some(({ vote }) => vote?.outcome === 'secret-missing')) return false;
     const { wasFaulty, sinceMs } = this.#remember(verdict);
     return wasFaulty !== true && this.#nowMs - sinceMs < firstVotesMs + 3 * check.timeoutMs;

@@ -32,6 +32,7 @@ import {
   type Votes,
   votesKind,
 } from './record.js';
+import { withAbsentHosts } from '../entrances/absent-hosts.js';
 import { extendSteadyVote } from './steady-votes.js';
 
 /** The result of a service check as seen by one of the nodes that probe it. */
@@ -44,6 +45,8 @@ export interface CheckPlace extends Place {
   readonly errorPage?: string | undefined;
   /** When the probing node published its result, by that node's clock. */
   readonly votedAtMs: number;
+  /** True if the node serves the site itself, and no longer reports. The state then does not come from the vote. */
+  readonly isHostAbsent?: boolean;
 }
 
 export interface CheckVerdict extends Verdict<CheckPlace> {
@@ -116,7 +119,7 @@ export function verdictsOf(assignment: Assignment, view: FinderView): CheckVerdi
   };
   const verdicts = [...assignment].map(([check, { regular, standby }]) => {
     const probers = regular.flatMap((id) => nodeById(view.nodes, id) ?? []).map((node) => placeOf(check, node));
-    const places = check.isOnEachNode ? probers : withoutOverduePasses(withoutOutsiders(probers), view);
+    const places = countingPlaces(check, probers, view);
     const failing = places.filter(({ state }) => state === 'down');
     const needsStandby = failing.length > 1 && isOneZoneOnly(failing, places) && failing.every(hasNotReached);
     const standbyNode = needsStandby && standby !== undefined ? nodeById(view.nodes, standby) : undefined;
@@ -139,6 +142,11 @@ export function verdictsOf(assignment: Assignment, view: FinderView): CheckVerdi
       ? { ...verdict, state: 'partial', affected: failing, isDisputed: false, isFaultOfProbers: true }
       : { ...verdict, state: 'up', affected: [], isDisputed: failing.length >= majorityOf(places) };
   });
+}
+
+function countingPlaces(check: ServiceCheck, probers: readonly CheckPlace[], view: FinderView): readonly CheckPlace[] {
+  if (!check.isOnEachNode) return withoutOverduePasses(withoutOutsiders(probers), view);
+  return check.entrance === undefined ? probers : withAbsentHosts(probers, check.entrance, view);
 }
 
 export function areVotesFresh(record: Votes | undefined, node: NodeId, { ageMs }: FinderView): boolean {
@@ -206,7 +214,8 @@ function startOf({ state, affected, sinceMs }: Verdict<CheckPlace>, check: Servi
 }
 
 function worstLocalVerdict(places: readonly CheckPlace[]): Verdict<CheckPlace> {
-  const verdicts = places.map(localVerdictOf);
+  const present = places.filter(({ isHostAbsent }) => isHostAbsent !== true);
+  const verdicts = (present.length > 0 ? present : places).map(localVerdictOf);
   const state = worstFirst.find((candidate) => verdicts.some((verdict) => verdict.state === candidate)) ?? 'unknown';
   const worst = verdicts.filter((verdict) => verdict.state === state);
   const starts = worst.flatMap(({ sinceMs }) => sinceMs ?? []).sort((a, b) => a - b);

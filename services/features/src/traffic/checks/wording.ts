@@ -13,6 +13,8 @@ import type { CheckPlace, CheckVerdict } from './verdicts.js';
 type Failure = ProbeFailure & Partial<Pick<Vote, 'certificate'>>;
 type NameOf = FinderView['nameOf'];
 
+const absentHostText = 'its machine does not report';
+
 /** Describes one probe result in words, such as `connection refused` or `HTTP status 502`. */
 export function describeVote(check: ServiceCheck, { outcome, status, certificate }: Failure): string {
   const dateOf = (timeMs: number | undefined): string =>
@@ -53,7 +55,7 @@ export function describeFault(
   const { state, affected } = verdict;
   if (state === 'slow') return reportDegradation(state, affected).text;
   const failure = leadingFailureOf(verdict);
-  if (failure === undefined) return null;
+  if (failure === undefined) return affected.some(({ isHostAbsent }) => isHostAbsent) ? absentHostText : null;
   const reason = describeVote(check, failure);
   if (state !== 'unreliable' && affected.some((place) => place.state === 'down'))
     return failure.outcome === 'wrong-status' ? reason + describeErrorPage(affected) : reason;
@@ -101,6 +103,7 @@ export function summarizeVerdict(verdict: CheckVerdict, nameOf: NameOf): string 
 
 /** Says why the state of a check is unknown, such as `with results from 1 of 3 machines`. */
 export function explainUnknown({ check, places, failing }: CheckVerdict, nameOf: NameOf): string {
+  if (places.length > 0 && places.every(({ isHostAbsent }) => isHostAbsent)) return `because ${absentHostText}`;
   const results = places.filter((place) => place.state === 'up').length + failing.length;
   const lacking = places.find(
     ({ vote }) => vote?.outcome === 'secret-missing' || (vote?.outcome === 'pending' && vote.status > 0),

@@ -5,6 +5,9 @@
  * A port counts as blocked only if this node has reached the port before, and if all the while
  * - the connection with the peer has lasted, which a partition or a dead machine would have ended, and
  * - the peer has kept saying that a site at the port works, which a stopped server would have ended.
+ *
+ * When a peer no longer reports, the node keeps trying the ports that it has reached, until a few attempts in a row have
+ * failed. The result tells whether the peer's sites have gone too (absent-hosts.ts).
  */
 import type { Finding } from '@starling/contract';
 import type { ConnectionId, EngineEvent } from '@starling/gossip';
@@ -47,6 +50,8 @@ interface Target extends SavedPort {
   /** The attempts that have failed in a row. For a port that was reached, only the attempts that count as evidence. */
   failures: number;
   firstFailureMs: { readonly wallMs: number; readonly monotonicMs: number } | null;
+  /** The attempts that have failed in a row since the peer stopped reporting. Undefined while the peer reports. */
+  failuresInAbsence?: number | undefined;
   /** The next or the running attempt. */
   task?: Task | undefined;
 }
@@ -62,6 +67,8 @@ const retryMs = 5_000;
 const evidence = { minMs: 80_000, minFailures: 8 } as const;
 /** A port that was never reached may be closed to this node on purpose, so the pause grows to this time. */
 const maxPauseMs = 6 * 3_600_000;
+/** The address of a dead machine may pass to a stranger, so the attempts end after this many failures. */
+const maxFailuresInAbsence = 3;
 
 export class PortConfirmer {
   readonly #surroundings: Surroundings;
@@ -85,6 +92,7 @@ export class PortConfirmer {
   }
 
   onEvent(event: EngineEvent): void {
+    if (event.type === 'member-changed') return this.#setAbsent(event.origin, event.state !== 'alive');
     if (event.type !== 'peer-up' && event.type !== 'peer-down') return;
     const { peer, connection } = event;
     if (event.type === 'peer-up')
@@ -92,6 +100,20 @@ export class PortConfirmer {
     else if (this.#peers.get(peer)?.connection === connection) this.#peers.delete(peer);
     for (const target of this.#targets) if (target.node === event.peer) forgetFailures(target);
     this.update(event.peer);
+  }
+
+  #setAbsent(node: NodeId, isAbsent: boolean): void {
+    const changed = this.#targets.filter(
+      (target) => target.node === node && target.wasReached && (target.failuresInAbsence !== undefined) !== isAbsent,
+    );
+    for (const target of changed) {
+      // A new object discards the result of a running attempt.
+      this.#remove(target);
+      const next = { ...target, failuresInAbsence: isAbsent ? 0 : undefined };
+      this.#targets.push(next);
+      this.#schedule(next, isAbsent ? 0 : retryMs);
+    }
+    if (changed.length > 0) this.#publish();
   }
 
   /** Call this method when a node has published its entrances. */
@@ -144,10 +166,9 @@ export class PortConfirmer {
   }
 
   async #confirm(target: Target): Promise<void> {
-    const { probes, clock, network } = this.#surroundings;
-    const { node, address, port } = target;
-    // A blocked port is tried without the peer too, since only a connection ends its finding.
-    if (!this.#peers.has(node) && (target.blockedSinceMs === 0 || network.record(entrancesKind, node) === undefined)) {
+    const { probes, clock } = this.#surroundings;
+    const { address, port } = target;
+    if (!this.#needsAttempts(target)) {
       target.task = undefined;
       return;
     }
@@ -158,12 +179,23 @@ export class PortConfirmer {
     } as const;
     const { outcome } = await probes.probe(request);
     if (!this.#targets.includes(target)) return;
-    const before = [target.wasReached, target.blockedSinceMs].join();
+    const before = [target.wasReached, target.blockedSinceMs, isLost(target)].join();
+    if (target.failuresInAbsence !== undefined)
+      target.failuresInAbsence = isUnreached(outcome) ? target.failuresInAbsence + 1 : 0;
     this.#judge(target, outcome, start);
     const isUndecided = target.firstFailureMs !== null && target.blockedSinceMs === 0;
     const pauseMs = target.wasReached ? entranceIntervalMs : Math.min(maxPauseMs, 15_000 * 4 ** target.failures);
     this.#schedule(target, isUndecided ? retryMs : pauseMs);
-    if ([target.wasReached, target.blockedSinceMs].join() !== before) this.#publish();
+    if ([target.wasReached, target.blockedSinceMs, isLost(target)].join() !== before) this.#publish();
+  }
+
+  #needsAttempts({ node, blockedSinceMs, failuresInAbsence = maxFailuresInAbsence }: Target): boolean {
+    if (this.#peers.has(node)) return true;
+    const { network } = this.#surroundings;
+    const isRetired = network.statuses().some(({ id, stopReason }) => id === node && stopReason === 'retired');
+    if (network.record(entrancesKind, node) === undefined || (isRetired && blockedSinceMs === 0)) return false;
+    // A blocked port is tried without the peer too, since only a connection ends its finding.
+    return blockedSinceMs > 0 || failuresInAbsence < maxFailuresInAbsence;
   }
 
   #judge(target: Target, outcome: ProbeOutcome, start: NonNullable<Target['firstFailureMs']>): void {
@@ -213,11 +245,18 @@ export class PortConfirmer {
   #publish(): void {
     const reached = (): Target[] => this.#targets.filter(({ wasReached }) => wasReached);
     const stated = reached()
-      .filter(({ node, blockedSinceMs }) => blockedSinceMs > 0 || this.#peers.has(node))
-      .map(({ node, port, blockedSinceMs }) => ({ server: tagOf(node), port, blockedSinceMs }))
+      .filter(
+        (target) => target.blockedSinceMs > 0 || this.#peers.has(target.node) || target.failuresInAbsence !== undefined,
+      )
+      .map((target) => ({
+        server: tagOf(target.node),
+        port: target.port,
+        blockedSinceMs: target.blockedSinceMs,
+        ...(isLost(target) && { isLost: true }),
+      }))
       .sort((a, b) => b.blockedSinceMs - a.blockedSinceMs);
-    const faults = stated.flatMap(({ server, port, blockedSinceMs }) =>
-      blockedSinceMs > 0 ? `${server} ${port}` : [],
+    const faults = stated.flatMap((report) =>
+      report.blockedSinceMs > 0 || report.isLost === true ? `${report.server} ${report.port}` : [],
     );
     this.#surroundings.publish(reachedPortsKind, stated, { faults });
     this.#isTracked ||= stated.length > 0;
@@ -227,6 +266,10 @@ export class PortConfirmer {
     );
     void this.#saved.save();
   }
+}
+
+function isLost({ failuresInAbsence = 0 }: Target): boolean {
+  return failuresInAbsence > 0;
 }
 
 function forgetFailures(target: Target): void {
