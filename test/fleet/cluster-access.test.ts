@@ -53,5 +53,5 @@ it('the site of an IngressRoute that a policy cuts off has that policy as its fi
     '3m',
     /^Critical: blog\.example is down[^\n]*\n1\. Changed [^\n]*the NetworkPolicy blog\/default-deny was created by kubectl-client-side-apply(?!.*(?:unrelated|Way back))/s,
   );
-  expect((await fleet.api('listChecks')).checks[0]?.entrance?.declaredBy).toBe('IngressRoute blog/web');
+  expect((await fleet.api('listChecks')).checks[0]?.entrance?.declaredBy).toBe('IngressRoute blog/storefront');
 });

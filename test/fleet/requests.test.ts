@@ -92,10 +92,11 @@ it('a router without counts is listed with its remedy, and fails nothing', async
   expect(fleet.takeTexts()).toEqual([]);
 });
 
-it('on Kubernetes, a release that breaks one path is one message with its change, and counts outrank a refusal', async () => {
+it('behind an IngressRoute, a release that breaks one path is one message with its change, and counts outrank a refusal', async () => {
   const settings = { STARLING_ENTRANCES: 'notify' };
+  const site = { service: 'shop/web', isIngressRoute: true };
   const cluster = await MadeUpCluster.start({ settings, warmUp: '10s' }, (prepared) => {
-    prepared.ingress.sites.set('shop.example', { service: 'shop/web' });
+    prepared.ingress.sites.set('shop.example', site);
     prepared.deploy(controller, 2, { calls: [] });
     prepared.deploy('shop/web', 1, { calls: [] });
   });
@@ -104,10 +105,10 @@ it('on Kubernetes, a release that breaks one path is one message with its change
   const shop = counts.addVisitors('shop.example', { perSecond: 6 });
   await expectTexts(fleet, '6m');
 
-  ingress.sites.set('shop.example', { service: 'shop/web', status: 403 });
+  ingress.sites.set('shop.example', { ...site, status: 403 });
   await expectTexts(fleet, '150s');
   expect(fleet.findings().flatMap(({ quietReasons = [] }) => quietReasons)).toContain('visitors-are-served');
-  ingress.sites.set('shop.example', { service: 'shop/web' });
+  ingress.sites.set('shop.example', site);
   await fleet.run('1m');
 
   cluster.edit('shop/web', { manager: 'helm', image: 'shop:2' });

@@ -40,7 +40,7 @@ export class ControllerCounts {
           const ready = this.#pods.filter(({ isReady }) => isReady);
           for (const [index, pod] of ready.entries())
             this.#metricsOf(pod).count(
-              `${serviceOf(site).replace('/', '-')}-http@kubernetes`,
+              ingress.counterOf(site),
               answers.filter((_, position) => position % ready.length === index),
             );
         },

@@ -1,4 +1,5 @@
 /** A made-up ingress controller that answers as Traefik does, with the Ingresses that it serves. */
+import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type {
   ClusterNetworkPolicy,
@@ -9,6 +10,7 @@ import type {
   ServiceProbeResult,
 } from '@starling/features/node';
 import { networkPolicyOf } from '../../../services/node/src/kubernetes/network-policies.js';
+import { counterNamesOfIngress } from '../../../services/node/src/kubernetes/counter-names.js';
 import { ingressRouteOf } from '../../../services/node/src/kubernetes/routes.js';
 import type { MadeUpCluster } from './cluster.js';
 import { epochMs, toMs } from './time.js';
@@ -17,6 +19,8 @@ export const controllerAddress = '10.96.0.80';
 /** The address of every other Service. The host name of a request tells them apart. */
 export const backendAddress = '10.96.1.1';
 export const controller = 'ingress/traefik';
+
+const ingressRouteName = 'storefront';
 
 export interface Site {
   /** The Service, which also names the Ingress. */
@@ -34,6 +38,7 @@ export interface Site {
   isAccepted?: boolean;
   /** True if the status of the Ingress names a cloud's balancer, which is no Service. */
   isBehindBalancer?: boolean;
+  /** True for an IngressRoute, which has another name than its Service. */
   isIngressRoute?: boolean;
 }
 
@@ -63,6 +68,14 @@ export class MadeUpIngress {
     const spec = { podSelector: {}, policyTypes: ['Ingress'], ingress: admitted === 'router' ? [rule] : [] };
     const metadata = { namespace, name, creationTimestamp: time, managedFields };
     this.policies.set(fullName, networkPolicyOf({ metadata, spec }));
+  }
+
+  /** Returns the label under which Traefik counts the requests to a site. */
+  counterOf(host: string): string {
+    const { service = '', isIngressRoute = false } = this.sites.get(host) ?? {};
+    if (!isIngressRoute) return `${service.replace('/', '-')}-http@kubernetes`;
+    const hash = createHash('sha256').update(`Host(\`${host}\`)`).digest('hex').slice(0, 20);
+    return `${service.split('/')[0]}-${ingressRouteName}-${hash}@kubernetescrd`;
   }
 
   /** Answers a request that skips the controller. */
@@ -128,10 +141,10 @@ export class MadeUpIngress {
 
 function routeOf(host: string, site: Site): ClusterRoute {
   const { service, port = 'http', choice, hasTls, isAccepted } = site;
+  const [namespace = '', name = ''] = service.split('/');
   if (site.isIngressRoute === true) {
-    const [namespace = '', name = ''] = service.split('/');
     const routes = [{ match: `Host(\`${host}\`)`, services: [{ name, port }] }];
-    return ingressRouteOf({ metadata: { namespace, name }, spec: { entryPoints: ['web'], routes } });
+    return ingressRouteOf({ metadata: { namespace, name: ingressRouteName }, spec: { entryPoints: ['web'], routes } });
   }
   return {
     kind: 'Ingress',
@@ -141,7 +154,9 @@ function routeOf(host: string, site: Site): ClusterRoute {
     ...(isAccepted !== undefined && { isAccepted }),
     ...(site.isBehindBalancer === true && { addresses: ['balancer.test'] }),
     tlsHosts: hasTls === true ? [host] : [],
-    rules: [{ host, path: '/', service, port }],
+    rules: [
+      { host, path: '/', service, port, counterNames: counterNamesOfIngress({ namespace, name }, { name, port }) },
+    ],
   };
 }
 

@@ -1,6 +1,7 @@
 /** Reads Traefik's IngressRoute. The object has the same shape in both API groups. */
 import type { KubernetesObject } from '@kubernetes/client-node';
 import { type ClusterRoute, type RouteRule, routeMatchesOf } from '@starling/features/node';
+import { counterNamesOfIngressRoute } from './counter-names.js';
 
 interface Backend {
   readonly name: string;
@@ -44,7 +45,8 @@ export function contentOfIngressRoute({ metadata = {}, spec = {} }: IngressRoute
     ];
     // A request must first match the rule of a parent, which is another object.
     const condition = parentRefs.length > 0 && { match: 'conditional' as const };
-    return matches.map((one) => ({ ...one, ...condition, service, port }));
+    const counterNames = counterNamesOfIngressRoute(metadata, match, services);
+    return matches.map((one) => ({ ...one, ...condition, service, port, counterNames }));
   });
   return {
     className: spec.ingressClassName ?? metadata.annotations?.['kubernetes.io/ingress.class'],

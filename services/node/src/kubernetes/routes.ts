@@ -28,6 +28,7 @@ import {
 } from '@starling/features/node';
 import type { KubernetesClient } from './client.js';
 import { type Collection, watchCollection, type WatchOptions } from './collection.js';
+import { counterNamesOfHttpRoute, counterNamesOfIngress } from './counter-names.js';
 import { contentOfIngressRoute, type IngressRoute, traefikGroups } from './ingress-routes.js';
 import { type RouteKind, RouteKinds } from './route-kinds.js';
 
@@ -160,11 +161,13 @@ export function watchRoutes(
 
 export function ingressOf({ metadata = {}, spec = {}, status }: V1Ingress): ClusterRoute {
   const { annotations = {}, namespace } = metadata;
-  const backendOf = ({ service }: V1IngressBackend): Pick<RouteRule, 'service' | 'port'> =>
+  const backendOf = ({ service }: V1IngressBackend): Pick<RouteRule, 'service' | 'port' | 'counterNames'> => {
     // With this name of a port, the controller of AWS takes the backend from an annotation.
-    service === undefined || service.port?.name === 'use-annotation'
-      ? { service: '', port: 0 }
-      : { service: `${namespace}/${service.name}`, port: service.port?.number ?? service.port?.name ?? 0 };
+    if (service === undefined || service.port?.name === 'use-annotation') return { service: '', port: 0 };
+    const port = service.port?.number ?? service.port?.name ?? 0;
+    const counterNames = counterNamesOfIngress(metadata, { name: service.name, port });
+    return { service: `${namespace}/${service.name}`, port, counterNames };
+  };
   const { rules = [], defaultBackend } = spec;
   const declared = rules.flatMap(({ host = '', http }) =>
     (http?.paths ?? []).map(({ path = '', pathType, backend }): RouteRule => ({
@@ -216,15 +219,20 @@ export function httpRouteOf({ metadata = {}, spec = {}, status }: HttpRoute): Cl
         conditions.some((condition) => condition.type === 'Accepted' && condition.status === 'True'),
     ),
   );
-  const declared = rules.flatMap(({ matches = [], backendRefs = [] }) => {
+  const declared = rules.flatMap(({ matches = [], backendRefs = [] }, ruleIndex) => {
     const [backend] = [...backendRefs].sort((a, b) => (b.weight ?? 1) - (a.weight ?? 1));
     if (backend === undefined) return [];
     const service = (backend.kind ?? 'Service') === 'Service' && !backend.group ? nameOf(backend) : '';
+    const common = {
+      service,
+      port: backend.port ?? 0,
+      counterNames: counterNamesOfHttpRoute(metadata, ruleIndex, backendRefs),
+    };
     return (matches.length === 0 ? [{}] : matches).map(
       ({ path, method = 'GET', headers = [], queryParams = [] }): Omit<RouteRule, 'host'> => {
         const isPlain = method === 'GET' && headers.length + queryParams.length === 0;
         const match = path?.type === 'Exact' ? 'exact' : path?.type === 'RegularExpression' ? 'pattern' : 'prefix';
-        return { path: path?.value ?? '/', match: isPlain ? match : 'conditional', service, port: backend.port ?? 0 };
+        return { path: path?.value ?? '/', match: isPlain ? match : 'conditional', ...common };
       },
     );
   });

@@ -53,6 +53,8 @@ export interface RouteRule {
   readonly service: string;
   /** The number or the name of the Service's port. */
   readonly port: number | string;
+  /** The names under which routers count the requests of the rule, such as `shop-web-80@kubernetes`. */
+  readonly counterNames?: readonly string[];
 }
 
 export interface RoutedService {

@@ -132,7 +132,7 @@ const actions = [
 const swarmServiceLabel = 'com.docker.swarm.service.name';
 
 const routingLabel =
-  /^(?:starling\.entrance|(?:traefik|sablier)\.enable|caddy(?:_\d+)?|traefik\.http\.middlewares\.[^.]+\.ip(?:allow|white)list\.sourcerange|traefik\.http\.routers\.[^.]+\.(?:rule|entrypoints|service|middlewares|tls(?:\.certresolver)?))$/i;
+  /^(?:starling\.entrance|(?:traefik|sablier)\.enable|caddy(?:_\d+)?|traefik\.http\.middlewares\.[^.]+\.ip(?:allow|white)list\.sourcerange|traefik\.http\.services\.[^.]+\.loadbalancer\.server\.(?:port|scheme)|traefik\.http\.routers\.[^.]+\.(?:rule|entrypoints|service|middlewares|tls(?:\.certresolver)?))$/i;
 
 export const enginePaths = {
   list: '/containers/json?all=1',

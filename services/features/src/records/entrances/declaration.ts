@@ -2,7 +2,10 @@
 import type { Entrance, UnwatchedSite } from './record.js';
 
 /** An address at which the owner has declared that visitors arrive by HTTP. */
-export interface Declaration extends Pick<Entrance, 'name' | 'declaredBy' | 'backend' | 'controller' | 'defect'> {
+export interface Declaration extends Pick<
+  Entrance,
+  'name' | 'declaredBy' | 'backend' | 'controller' | 'defect' | 'counterTags'
+> {
   /**
    * Where to connect; the first address that accepts a connection counts. These are addresses of the machine or of a
    * Service, and never a text from the declaration.

@@ -5,6 +5,7 @@
 import { kinds } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 import { codecOf, type Field, field } from '../fields.js';
+import { maxCounterTag, maxCounterTags } from './counter-tags.js';
 import { scopeField } from '../kubernetes/reports.js';
 
 /**
@@ -74,6 +75,8 @@ export interface Entrance {
   readonly usual: (typeof usualAnswers)[number];
   readonly hadValidCertificate: boolean;
   readonly state: (typeof entranceStates)[number];
+  /** The counters of a cluster's router that have the entrance's requests (counter-tags.ts). Releases up to 0.7.0 name none. */
+  readonly counterTags?: readonly number[];
 }
 
 export interface UnwatchedSite extends Pick<Entrance, 'name' | 'declaredBy'> {
@@ -110,7 +113,7 @@ export const maxEntranceNameBytes = 100;
 export const maxListedUnwatched = 50;
 export const maxListedControllers = 32;
 
-const entranceField = field.object<Entrance>({
+const entranceField = field.object<Omit<Entrance, 'counterTags'>>({
   name: field.text(maxEntranceNameBytes),
   declaredBy: field.text(140),
   usesTls: field.boolean,
@@ -152,40 +155,59 @@ const pastsField = field.list(
   maxListedUnwatched,
 );
 
-const pastsTag = 1;
+/** One item for each entrance. */
+const counterTagsField = field.list(field.list(field.integer(maxCounterTag), maxCounterTags), maxListedEntrances);
 
-const notesWithPastsField: Field<EntranceNotes> = {
-  maxBytes: notesField.maxBytes + 1 + pastsField.maxBytes,
-  write: (writer, notes) => {
-    notesField.write(writer, notes);
-    const pasts = notes.unwatched.map(({ sinceMs = 0, loss }) => ({ sinceMs, loss: loss ?? ('none' as const) }));
-    if (pasts.some(({ sinceMs }) => sinceMs > 0)) pastsField.write(writer.u8(pastsTag), pasts);
-  },
-  read: (reader) => {
-    const notes = notesField.read(reader);
-    if (notes === undefined || reader.remaining === 0 || reader.u8() !== pastsTag) return notes;
-    const pasts = pastsField.read(reader) ?? [];
-    const unwatched = notes.unwatched.map((site, index): UnwatchedSite => {
-      const { sinceMs = 0, loss = 'none' } = pasts[index] ?? {};
-      return { ...site, ...(sinceMs > 0 && { sinceMs }), ...(loss !== 'none' && { loss }) };
-    });
-    return { ...notes, unwatched };
-  },
-};
+/** The byte that announces each optional part of the record. The pasts can only follow the notes. */
+const markers = { notes: 1, pasts: 1, counterTags: 2 } as const;
 
-const notesTag = 1;
+type Past = NonNullable<ReturnType<typeof pastsField.read>>[number];
 
-/** The notes follow the released list, where earlier releases ignore them. A list without notes keeps its released bytes. */
+function withPasts(notes: EntranceNotes, pasts: readonly Past[]): EntranceNotes {
+  const unwatched = notes.unwatched.map((site, index): UnwatchedSite => {
+    const { sinceMs = 0, loss = 'none' } = pasts[index] ?? {};
+    return { ...site, ...(sinceMs > 0 && { sinceMs }), ...(loss !== 'none' && { loss }) };
+  });
+  return { ...notes, unwatched };
+}
+
+function withCounterTags(list: EntranceList, tags: readonly (readonly number[])[]): EntranceList {
+  const entrances = list.entrances.map((entrance, index) => {
+    const counterTags = tags[index] ?? [];
+    return counterTags.length === 0 ? entrance : { ...entrance, counterTags };
+  });
+  return { ...list, entrances };
+}
+
+/** The optional parts follow the released list, where earlier releases ignore them. A list without them keeps its released bytes. */
 const listWithNotesField: Field<EntranceList> = {
-  maxBytes: listField.maxBytes + 1 + notesWithPastsField.maxBytes,
+  maxBytes: listField.maxBytes + notesField.maxBytes + pastsField.maxBytes + counterTagsField.maxBytes + 3,
   write: (writer, list) => {
     listField.write(writer, list);
-    if (list.notes !== undefined) notesWithPastsField.write(writer.u8(notesTag), list.notes);
+    if (list.notes !== undefined) notesField.write(writer.u8(markers.notes), list.notes);
+    const pasts = (list.notes?.unwatched ?? []).map(({ sinceMs = 0, loss }): Past => ({
+      sinceMs,
+      loss: loss ?? 'none',
+    }));
+    if (pasts.some(({ sinceMs }) => sinceMs > 0)) pastsField.write(writer.u8(markers.pasts), pasts);
+    const tags = list.entrances.map(({ counterTags = [] }) => counterTags);
+    if (tags.some(({ length }) => length > 0)) counterTagsField.write(writer.u8(markers.counterTags), tags);
   },
   read: (reader) => {
-    const list = listField.read(reader);
-    const notes = reader.remaining > 0 && reader.u8() === notesTag ? notesWithPastsField.read(reader) : undefined;
-    return list && (notes === undefined ? list : { ...list, notes });
+    const nextMarker = (): number => (reader.remaining > 0 ? reader.u8() : 0);
+    let list: EntranceList | undefined = listField.read(reader);
+    let marker = nextMarker();
+    if (marker === markers.notes) {
+      let notes = notesField.read(reader);
+      marker = nextMarker();
+      if (marker === markers.pasts) {
+        const pasts = pastsField.read(reader) ?? [];
+        notes &&= withPasts(notes, pasts);
+        marker = nextMarker();
+      }
+      if (notes !== undefined) list &&= { ...list, notes };
+    }
+    return list && marker === markers.counterTags ? withCounterTags(list, counterTagsField.read(reader) ?? []) : list;
   },
 };
 
@@ -269,6 +291,27 @@ export const entrancesKind: RecordKind<EntranceList> = {
         ],
         omitted: 0,
       },
+    },
+    {
+      scope: '5f1c0a9e3b7d2c48',
+      isNotifying: true,
+      omitted: 0,
+      entrances: [
+        {
+          name: 'shop.example',
+          declaredBy: 'IngressRoute shop/storefront',
+          usesTls: false,
+          port: 80,
+          backend: 'shop/web',
+          controller: 'ingress/traefik',
+          defect: '',
+          usual: 'page',
+          hadValidCertificate: false,
+          state: 'well',
+          counterTags: [0xfedcba98, 0x01234567],
+        },
+      ],
+      notes: { controllers: ['ingress/traefik'], unwatched: [], omitted: 0 },
     },
   ],
   ...codecOf(listWithNotesField),

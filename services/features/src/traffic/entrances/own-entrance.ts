@@ -34,7 +34,7 @@ export interface OwnEntrance {
 export type Inherited = Pick<Entrance, 'usual' | 'hadValidCertificate' | 'usesTls' | 'state' | 'controller'>;
 
 export function describe({ declaration, past, request, signs, defectDelay, isSlow }: OwnEntrance): Entrance {
-  const { name, declaredBy, backend, controller } = declaration;
+  const { name, declaredBy, backend, controller, counterTags } = declaration;
   const defect = defectDelay === undefined ? declaration.defect : '';
   const { usual, hadValidCertificate } = past;
   // Without a controller, a removed backend leaves nothing to request, so no failed request can set the state.
@@ -42,7 +42,8 @@ export function describe({ declaration, past, request, signs, defectDelay, isSlo
   const judged = isSlow === true && past.state === 'well' ? 'needs-attention' : signs.stateOf(past.state);
   const state = isLeftBehind ? 'removed' : judged;
   const { usesTls, port } = request.routeOf(declaration);
-  return { name, declaredBy, usesTls, port, backend, controller, defect, usual, hadValidCertificate, state };
+  const entrance = { name, declaredBy, usesTls, port, backend, controller, defect, usual, hadValidCertificate, state };
+  return counterTags === undefined ? entrance : { ...entrance, counterTags };
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Turns the routes of a cluster into entrances, and says why a declared site gets none. */
 import { groupBy } from '@starling/contract';
+import { counterTagOf, maxCounterTags } from '../../records/entrances/counter-tags.js';
 import { type Declaration, type DeclaredSites, wakesBackend } from '../../records/entrances/declaration.js';
 import { maxClusterEntrances, type UnwatchedReason, type UnwatchedSite } from '../../records/entrances/record.js';
 import type { RoutedService, RouteRule, RouteSnapshot } from '../../platform/kubernetes/routes.js';
@@ -17,6 +18,11 @@ const maxEntrancesOfNamespace = 2_500;
 interface Candidate extends Claim {
   readonly path: string;
   readonly isChosen: boolean;
+}
+
+/** A candidate that stands for all rules which lead from its host to its backend. */
+interface ChosenCandidate extends Candidate {
+  readonly rules: readonly RouteRule[];
 }
 
 /** @param backends keeps what it has learned from the earlier snapshots of the cluster */
@@ -47,7 +53,7 @@ export function sitesIn(
     const name = freeNameOf(candidate, declaration, byName.get(declaration.name));
     if (byName.has(name)) continue;
     counts.set(namespace, count + 1);
-    byName.set(name, { ...declaration, name });
+    byName.set(name, { ...declaration, name, counterTags: counterTagsOf(candidate, backends) });
     if (declaration.isIdle === true)
       unwatched.push({ name, declaredBy: declaration.declaredBy, reason: 'scaled-to-zero' });
     else requested.push([candidate, { ...declaration, name }]);
@@ -121,7 +127,7 @@ function choosePaths(
   claims: readonly Claim[],
   table: RouteTable,
   backends: Backends,
-): { readonly candidates: readonly Candidate[]; readonly unwatched: UnwatchedSite[] } {
+): { readonly candidates: readonly ChosenCandidate[]; readonly unwatched: UnwatchedSite[] } {
   const usable: Candidate[] = [];
   const skipped: (readonly [Claim, UnwatchedReason])[] = [];
   for (const claim of claims) {
@@ -153,7 +159,17 @@ function choosePaths(
   const unwatched = [...groupBy(gaps, ([claim]) => keyOf(claim))].flatMap(([key, [[claim, reason]]]) =>
     requested.has(key) ? [] : unwatchedSiteOf(claim, claim.rule.path, reason),
   );
-  return { candidates, unwatched };
+  const claimsByKey = groupBy(claims, keyOf);
+  const rulesOf = (candidate: Candidate): RouteRule[] =>
+    claimsByKey.get(keyOf(candidate))?.map(({ rule }) => rule) ?? [];
+  return { candidates: candidates.map((candidate) => ({ ...candidate, rules: rulesOf(candidate) })), unwatched };
+}
+
+/** Contour names its counter after the number of the Service's port, which a rule may not state. */
+function counterTagsOf({ rule, rules }: ChosenCandidate, backends: Backends): number[] {
+  const ofContour = `${rule.service}_${backends.portOf(rule)?.port ?? rule.port}`;
+  const names = new Set([ofContour, ...rules.flatMap(({ counterNames = [] }) => counterNames)]);
+  return [...names].slice(0, maxCounterTags).map(counterTagOf);
 }
 
 function candidateOf(claim: Claim, table: RouteTable, backends: Backends): Candidate | UnwatchedReason {

@@ -5,7 +5,8 @@ import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { withoutAddresses } from '../../platform/foreign-text.js';
 import type { ListedContainer } from '../../platform/machine/engine-api.js';
 import { serviceNameOf } from '../../platform/machine/unit-names.js';
-import { agreedEntrances } from '../../records/entrances/agreed.js';
+import { type AgreedEntrance, agreedEntrances } from '../../records/entrances/agreed.js';
+import { counterTagOf } from '../../records/entrances/counter-tags.js';
 import { isHostName } from '../../records/entrances/declaration.js';
 import {
   type Entrance,
@@ -41,6 +42,8 @@ export class KnownSites {
   readonly #surroundings: Surroundings;
   readonly #entrances: readonly Entrance[];
   readonly #byBackend: ReadonlyMap<string, readonly Entrance[]>;
+  readonly #byCounterTag: ReadonlyMap<number, readonly { readonly name: string }[]>;
+  readonly #untagged: ReadonlySet<string>;
   readonly #names: ReadonlySet<string>;
   readonly #failing: ReadonlySet<string>;
   readonly #closed: ReadonlySet<string>;
@@ -65,7 +68,9 @@ export class KnownSites {
     this.#unproven = findUnprovenSites(presentLists);
     this.#entrances =
       scope === '' ? (lists[0]?.entrances ?? []) : ofCluster.map(({ name, facts }) => ({ ...facts, name }));
-    this.#byBackend = groupBy(this.#entrances, ({ backend }) => (scope === '' ? backend : dashed(backend)));
+    this.#byBackend = groupBy(this.#entrances, ({ backend }) => backend);
+    this.#byCounterTag = groupBy(ofCluster.flatMap(agreedTagsOf), ({ tag }) => tag);
+    this.#untagged = new Set(ofCluster.flatMap(({ name, probers }) => [...probers.values()].some(({ counterTags }) => counterTags) ? [] : name));
     this.#names = new Set([...this.#entrances, ...checks].map(({ name }) => name));
     const failing = lists.flatMap(({ entrances }) => entrances.filter(isFailing).map(({ name }) => name));
     this.#failing = new Set([...failing, ...surroundings.failingChecks]);
@@ -91,6 +96,11 @@ export class KnownSites {
   /** Whether the site's probe has never worked. That also holds from half an hour after the removal of the backend. */
   isUnproven(site: string): boolean {
     return this.#unproven.has(site);
+  }
+
+  /** Whether only nodes of a release up to 0.7.0 list the site, which do not name its counters. */
+  lacksCounterTags(site: string): boolean {
+    return this.#untagged.has(site);
   }
 
   /** Returns null for a counter that must be left out. */
@@ -135,9 +145,7 @@ export class KnownSites {
 
   /** Without labels of containers, nothing says which host names lead to a backend. The backend then keeps its own name. */
   #ofBackend(router: Router, label: string): Attribution | null {
-    const [service = '', provider] = label.split('@');
-    const container =
-      provider === 'docker' ? this.#surroundings.containers.find((one) => isServiceOf(one, service)) : undefined;
+    const container = label.endsWith('@docker') ? this.#surroundings.containers.find((one) => counterNamesOf(one).includes(dashed(label.toLowerCase()))) : undefined;
     if (container !== undefined) {
       const sites = this.#byBackend.get(container.unit) ?? [];
       if (sites.length > 0) return attributionOf(sites.map(({ name }) => name));
@@ -149,21 +157,18 @@ export class KnownSites {
     const sites = [...atPorts, ...this.#checksAt(router)];
     // Counters of one name make one finding, and the routers of two Compose projects may both have a backend `web`.
     const project = this.#surroundings.containers.find(({ unit }) => unit === router.unit)?.project ?? '';
-    const backend = project === '' || provider === 'docker' ? service : `${project}/${service}`;
+    const service = withoutProvider(label);
+    const backend = project === '' || label.endsWith('@docker') ? service : `${project}/${service}`;
     return { name: withoutAddresses(backend), sites: sites.map(({ name }) => name) };
   }
 
-  /** A label such as `a-b-c-80` cannot be split, so it is compared with the Service of each entrance. */
+  /** A label is the name of a Service, or a name that the reader of a route has computed. */
   #ofService(label: string): Attribution | null {
-    const route = /^httproute\/([^/]+\/[^/]+)\/rule\//.exec(label)?.[1];
-    const name = route ?? label.replace(/@.*/, '');
-    const sites =
-      route === undefined
-        ? servicesOf(name).flatMap((service) => this.#byBackend.get(service) ?? [])
-        : this.#entrances.filter(({ declaredBy }) => declaredBy === `HTTPRoute ${route}`);
-    const [first] = sites;
-    const ofFirst = sites.filter(({ backend }) => route !== undefined || backend === first?.backend);
-    if (first !== undefined) return attributionOf(ofFirst.map((site) => site.name));
+    // No route states the entry point in a name of Traefik, or whether Envoy Gateway counts each backend of a rule.
+    const statedName = label.replace(/^httproute-.*?-(?=svc-)|\/backend\/\d+$/, '');
+    const sites = this.#byBackend.get(label) ?? this.#byCounterTag.get(counterTagOf(statedName));
+    if (sites !== undefined) return attributionOf(sites.map((site) => site.name));
+    const name = /^httproute\/([^/]+\/[^/]+)\/rule\//.exec(label)?.[1] ?? withoutProvider(label);
     // Envoy also counts the requests to its own helpers, whose names have neither a namespace nor a port.
     const isOfService = /@kubernetes|\/|_\d+$/.test(label);
     const isLeftOut = this.#leftOut.some((namespace) => dashed(name).startsWith(namespace));
@@ -172,23 +177,31 @@ export class KnownSites {
   }
 }
 
-/** Returns the Services that a label may stand for, the longest name first. A port is a number or a name such as `http-80`. */
-function servicesOf(label: string): string[] {
-  if (label.includes('/')) return [dashed(label)];
-  // Traefik's provider for the Gateway API may put the route before the Service.
-  const parts = dashed(label.replace(/^httproute-.*?-svc-/, '')).split('-');
-  const hasLongPort = /^https?$/.test(parts.at(-2) ?? '') || !/^\d+$/.test(parts.at(-1) ?? '');
-  return (hasLongPort ? [-1, -2] : [-1]).map((end) => parts.slice(0, end).join('-'));
+/** Most of the probers that name counters must agree, so that one lying member cannot move a counter to another site. */
+function agreedTagsOf({ name, probers }: AgreedEntrance): { name: string; tag: number }[] {
+  const lists = [...probers.values()].flatMap(({ counterTags }) => (counterTags === undefined ? [] : [counterTags]));
+  const isAgreed = (tag: number): boolean => 2 * lists.filter((tags) => tags.includes(tag)).length > lists.length;
+  return [...new Set(lists.flat())].filter(isAgreed).map((tag) => ({ name, tag }));
 }
 
-/** Traefik names the service of a container by its labels, or else after the container. */
-function isServiceOf({ unit, routingLabels }: ListedContainer, service: string): boolean {
-  const labelled = Object.entries(routingLabels).flatMap(([key, value]) => {
-    const [, router, option] = /^traefik\.http\.routers\.([^.]+)\.(\w+)$/.exec(key) ?? [];
-    return router === undefined ? [] : option === 'service' ? value.replace(/@.*/, '') : router;
+const containerCounterNames = new WeakMap<ListedContainer, readonly string[]>();
+
+/** Traefik names the services of a container by the container's labels, or else after the container. */
+function counterNamesOf(container: ListedContainer): readonly string[] {
+  const known = containerCounterNames.get(container);
+  if (known !== undefined) return known;
+  const labelled = Object.entries(container.routingLabels).flatMap(([key, value]) => {
+    if (/^traefik\.http\.routers\.[^.]+\.service$/i.test(key)) return withoutProvider(value);
+    return /^traefik\.http\.(?:routers|services)\.([^.]+)\./i.exec(key)?.[1] ?? [];
   });
-  const ownName = serviceNameOf(unit).split('/').reverse().join('-');
-  return [...labelled, ownName].some((name) => dashed(name.toLowerCase()) === dashed(service.toLowerCase()));
+  const ownName = serviceNameOf(container.unit).split('/').reverse().join('-');
+  const names = [...labelled, ownName].map((name) => dashed(`${name.toLowerCase()}@docker`));
+  containerCounterNames.set(container, names);
+  return names;
+}
+
+function withoutProvider(name: string): string {
+  return name.replace(/@.*/, '');
 }
 
 function attributionOf(names: readonly string[]): Attribution {

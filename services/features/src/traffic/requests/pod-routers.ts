@@ -13,6 +13,8 @@ import type { SourcePlan } from './sources.js';
 const portNames: readonly string[] = ['metrics', 'http-metrics', 'prometheus', 'http-envoy-prom'];
 const paths: readonly string[] = ['/metrics', '/stats/prometheus'];
 const maxPods = 16;
+/** Kubernetes keeps this many characters of a workload's name in the name of a pod, and adds five random characters. */
+const keptNameLength = 58;
 
 export class PodRouters implements RouterFinder {
   gap: SearchGap | null = null;
@@ -45,8 +47,12 @@ export class PodRouters implements RouterFinder {
     // One lying prober must not make the nodes request the pods of another workload.
     const isController = (name: string): boolean =>
       lists.filter((names) => names.includes(name)).length >= Math.min(2, lists.length);
+    const longNames = [...new Set(lists.flat())].filter((name) => name.length - name.indexOf('/') > keptNameLength);
     const pods = workloads.flatMap(({ name, podUid, isForeign }) => {
-      const workload = podUid === undefined || isForeign ? '' : workloadOfPod(name, isController);
+      const workload =
+        podUid === undefined || isForeign
+          ? ''
+          : (longNames.find((long) => hasCutName(name, long)) ?? workloadOfPod(name, isController));
       return podUid !== undefined && isController(workload) ? { name, podUid, workload } : [];
     });
     if (pods.length > maxPods)
@@ -80,4 +86,9 @@ export class PodRouters implements RouterFinder {
       return { type: 'none', gap: status === 403 ? { reason: 'no-right', text } : { reason: 'api-server-silent' } };
     }
   }
+}
+
+/** Both names have the form `namespace/name`. */
+function hasCutName(pod: string, workload: string): boolean {
+  return pod.slice(0, -5) === workload.slice(0, workload.indexOf('/') + 1 + keptNameLength);
 }

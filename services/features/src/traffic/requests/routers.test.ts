@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { ingressRouteOf } from '../../../../node/src/kubernetes/routes.js';
 import { finderViewOf } from '../../core/finder.js';
 import type { Machine } from '../../platform/machine/machine.js';
 import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
 import { type Entrance, entrancesKind } from '../../records/entrances/record.js';
+import { httpRoute, ingress, metadataOf, service, sitesOf } from '../entrances/cluster.fixture.js';
 import { KnownSites } from './attribution.js';
 import type { CounterLabel } from './counts.js';
 import { MachineRouters } from './machine-routers.js';
@@ -126,27 +128,47 @@ describe('a counter', () => {
       nodes: [{ id: 'a', name: 'web-1', state: 'alive' }],
       record: (kind: unknown) => (kind === entrancesKind ? list : { scope }),
     } as never);
-    const containers = [{ unit: 'container shop/web', routingLabels: {} }] as never;
+    const containers = [{ unit: 'container shop/web', routingLabels: { 'traefik.http.services.front.loadbalancer.server.port': '80' } }] as never;
     const sites = new KnownSites({ view, scope, checks: [], failingChecks: [], containers, watchesAllNamespaces });
     return sites.attribute(
       { name: 'nginx', unit: 'nginx.service', ports: [443], isPod: scope !== '' } as never as Router,
       label,
     );
   }
-  const ofCluster = [
-    { name: 'shop.example', backend: 'my-shop/web', declaredBy: 'HTTPRoute my-shop/front' },
-    { name: 'api.example', backend: 'my-shop/web-api' },
+  const services = (...names: string[]) => names.map((name) => ({ name, port: 80 }));
+  const rules = [
+    { match: 'Host(`foo.com`) && PathPrefix(`/bar`)', services: services('till') },
+    { match: 'Host(`foo.com`) && PathPrefix(`/foo`)', services: services('till') },
+    { match: 'Host(`split.example`)', services: services('blue', 'green') },
   ];
+  const routes = [
+    ingress(),
+    ingress({ name: 'shop/outer', host: 'api.example', backend: 'web-api' }),
+    httpRoute('shop/gate', {
+      parentRefs: [{ name: 'edge' }],
+      hostnames: ['cart.example'],
+      rules: [{ backendRefs: services('cart') }],
+    }),
+    ingressRouteOf({ metadata: metadataOf('default/test.route'), spec: { routes: rules } }),
+  ];
+  const ofCluster = sitesOf({ routes, services: [service('shop/web-api', '10.0.0.2', [80])] }).declarations.map(
+    ({ name, backend, counterTags = [] }) => ({ name, backend, counterTags }),
+  );
 
   it.each([
-    ['my-shop-web-80@kubernetes', 'shop.example'],
-    ['my-shop-web-api-http@kubernetes', 'api.example'],
-    ['my-shop-web-http-80@kubernetesgateway', 'shop.example'],
-    ['httproute-my-shop-front-gw-a-b-ep-web-0-1f-svc-my-shop-web-0@kubernetesgateway', 'shop.example'],
-    ['my-shop/web-api', 'api.example'],
-    ['my-shop_web_80', 'shop.example'],
-    ['httproute/my-shop/front/rule/0', 'shop.example'],
-    ['my-shop-web-admin-80@kubernetes', 'my-shop-web-admin-80'],
+    ['shop-web-80@kubernetes', 'shop.example'],
+    ['shop-web-api-80@kubernetes', 'api.example'],
+    ['shop-outer-web-api-80@kubernetesingressnginx', 'api.example'],
+    // The hashes of these two rules come from the tests of Traefik.
+    ['default-test-route-6b204d94623b3df4370c@kubernetescrd', 'foo.com/bar'],
+    ['default-test-route-77c62dfe9517144aeeaa@kubernetescrd', 'foo.com/bar'],
+    ['default-green-80@kubernetescrd', 'split.example'],
+    ['shop-cart-http-80@kubernetesgateway', 'cart.example'],
+    ['httproute-shop-gate-gw-a-b-ep-web-0-1f-svc-shop-cart-0@kubernetesgateway', 'cart.example'],
+    ['httproute/shop/gate/rule/0', 'cart.example'],
+    ['shop/web-api', 'api.example'],
+    ['shop_web_80', 'shop.example'],
+    ['shop-web-admin-80@kubernetes', 'shop-web-admin-80'],
     ['private-admin-80@kubernetes', undefined],
     ['xds_cluster', undefined],
   ])('of a controller with the label %s has the name %s', (backend, name) => {
@@ -172,6 +194,7 @@ describe('a counter', () => {
     expect(attribute('', entrances, {})?.name).toBe('blog.example and shop.example');
     expect(attribute('', entrances, { hosts: ['blog.example', 'www.blog.example'] })?.sites).toEqual(['blog.example']);
     expect(attribute('', entrances, { backend: 'web-shop@docker' })?.sites).toEqual(['shop.example']);
+    expect(attribute('', entrances, { backend: 'front@docker' })?.sites).toEqual(['shop.example']);
     expect(attribute('', entrances, { hosts: ['admin.example'] })).toBeNull();
     expect(attribute('', entrances, { hosts: ['old.example', 'www.old.example'] })).toBeNull();
   });
