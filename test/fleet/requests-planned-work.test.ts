@@ -140,6 +140,18 @@ it('a warning about requests does not become critical when the owner scales the 
   expect((await textsAfter(fleet, '4m')).join()).not.toMatch(/Critical/);
 });
 
+it('the failures that a router answers by itself are told if no probe sees them, and repeat no outage', async () => {
+  const { cluster, fleet } = await startCluster();
+  const unrouted = ControllerCounts.of(cluster).addVisitors('staff.example', { perSecond: 1, brokenShare: 1 });
+  expect(await textsAfter(fleet, '4m')).toEqual([
+    expect.stringMatching(/^Warning: requests to the router ingress\/traefik are failing: 2\d %/),
+  ]);
+  unrouted.perSecond = 0;
+  expect(await textsAfter(fleet, '4m')).toEqual([expect.stringMatching(/^Resolved/)]);
+  cluster.replacePods('shop/web', 'wrong image');
+  expect(await textsAfter(fleet, '5m')).toEqual([expect.stringMatching(/^Critical: shop\.example is down/)]);
+});
+
 it('a removed backend pages nobody after half an hour, nor after a restart of the nodes', async () => {
   const { cluster, fleet } = await startCluster();
   cluster.workloads.delete('shop/web');

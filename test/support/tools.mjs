@@ -27,7 +27,7 @@ const tools = {
   amtool: { unpack: 'prometheus-alertmanager' },
   apache2: { apt: 'apache2-bin' },
   busybox: { apt: 'busybox-static' },
-  caddy: { unpack: 'caddy' },
+  caddy: { conda: 'caddy=2.11.2' },
   chromium: { apt: 'chromium' },
   curl: { apt: 'curl' },
   'docker-compose': { conda: 'docker-compose=5.5.1' },

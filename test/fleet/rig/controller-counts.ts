@@ -40,7 +40,7 @@ export class ControllerCounts {
           const ready = this.#pods.filter(({ isReady }) => isReady);
           for (const [index, pod] of ready.entries())
             this.#metricsOf(pod).count(
-              ingress.counterOf(site),
+              this.#hasServer(site) ? ingress.counterOf(site) : null,
               answers.filter((_, position) => position % ready.length === index),
             );
         },
@@ -60,6 +60,11 @@ export class ControllerCounts {
     const pod = this.#pods.find((candidate) => this.#addressOf(candidate) === request.address);
     if (pod !== undefined && pod.machine !== machine.name) this.foreignRequests++;
     return answerPage(request, pod?.isReady === true ? this.#metricsOf(pod).page : null);
+  }
+
+  #hasServer(host: string): boolean {
+    const { workloads, ingress } = this.#cluster;
+    return workloads.get(ingress.sites.get(host)?.service ?? '')?.pods.some(({ isReady }) => isReady) === true;
   }
 
   get #pods(): readonly Pod[] {

@@ -71,8 +71,14 @@ export class TraefikMetrics {
   /** By the labels of each series: the sum of the durations, the count, and the buckets. */
   readonly #series = new Map<string, number[]>();
 
-  count(service: string, answers: readonly Answer[]): void {
+  /** The requests of the entry point, by their status. */
+  readonly #totals = new Map<number, number>();
+
+  /** @param service null for answers that Traefik gives by itself, as for a Service without a ready pod */
+  count(service: string | null, answers: readonly Answer[]): void {
     for (const { request = 'GET', status, seconds } of answers) {
+      this.#totals.set(status, (this.#totals.get(status) ?? 0) + 1);
+      if (service === null) continue;
       const labels = `code="${status}",method="${request.split(' ')[0]}",protocol="http",service="${service}"`;
       const increases = [seconds, 1, ...buckets.map((bound) => Number(seconds <= bound))];
       const values = this.#series.get(labels) ?? [];
@@ -92,7 +98,10 @@ export class TraefikMetrics {
       `${name}_sum{${labels}} ${sum}`,
       `${name}_count{${labels}} ${count}`,
     ]);
-    return ['traefik_config_reloads_total 1', ...lines, ''].join('\n');
+    const totals = [...this.#totals].map(
+      ([status, count]) => `traefik_entrypoint_requests_total{code="${status}",entrypoint="web"} ${count}`,
+    );
+    return ['traefik_config_reloads_total 1', ...totals, ...lines, ''].join('\n');
   }
 }
 

@@ -1,5 +1,5 @@
 /** Real routers count the same requests, and Starling finds their counts from their configurations alone. */
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, get } from 'node:http';
 import { tmpdir } from 'node:os';
@@ -33,6 +33,27 @@ interface RealRouter {
   readonly args: (setup: Setup) => string[];
   readonly plan: (file: string, files: ConfigurationFiles, args: string[]) => SourcePlan | Promise<SourcePlan>;
   readonly label: object;
+  /** Tells the cases of one program apart. */
+  readonly variant?: string;
+  /** The failures that the router answers by itself for the path `/own`, and counts for no backend. */
+  readonly ownFailures?: number;
+}
+
+/** A machine may already have Debian's Caddy 2.6, which counts all sites together. */
+const hasOldCaddy =
+  isInstalled('caddy') && /^v?2\.[0-8]\./.test(execFileSync('caddy', ['version'], { encoding: 'utf8' }));
+
+function caddy(variant: string, address: string, label: object): RealRouter {
+  const counting = hasOldCaddy ? 'servers {\nmetrics\n}' : 'metrics {\nper_host\n}';
+  return {
+    program: 'caddy',
+    variant,
+    configuration: ({ web, metrics, backend }) => `{\nadmin 127.0.0.1:${metrics}\n${counting}\n}
+      ${address}:${web} {\nbind 127.0.0.1\nencode gzip\nreverse_proxy ${backend}\n}`,
+    args: ({ file }) => ['run', '--adapter', 'caddyfile', '--config', file],
+    plan: planOfCaddy,
+    label: hasOldCaddy ? { key: 'all' } : label,
+  };
 }
 
 const routers: readonly RealRouter[] = [
@@ -67,14 +88,9 @@ const routers: readonly RealRouter[] = [
     plan: planOfApache,
     label: { hosts: ['shop.example'] },
   },
-  {
-    program: 'caddy',
-    configuration: ({ web, metrics, backend }) =>
-      `{\nadmin 127.0.0.1:${metrics}\nservers {\nmetrics\n}\n}\nhttp://shop.example:${web} {\nbind 127.0.0.1\nreverse_proxy ${backend}\n}`,
-    args: ({ file }) => ['run', '--adapter', 'caddyfile', '--config', file],
-    plan: planOfCaddy,
-    label: { key: 'all' },
-  },
+  caddy('a named site', 'http://shop.example', { hosts: ['shop.example'] }),
+  caddy('a wildcard site', 'http://*.example', { hosts: ['*.example'] }),
+  caddy('a site without a name', '', { hosts: [''] }),
   {
     program: 'haproxy',
     configuration: ({ web, metrics, backend }) => `global\n maxconn 50
@@ -95,13 +111,20 @@ const routers: readonly RealRouter[] = [
         metrics: { prometheus: { entryPoint: 'counts' } },
         providers: { file: { filename: file } },
         http: {
-          routers: { shop: { rule: 'Host(`shop.example`)', service: 'shop', entryPoints: ['web'] } },
-          services: { shop: { loadBalancer: { servers: [{ url: `http://${backend}` }] } } },
+          routers: {
+            front: { rule: 'Host(`shop.example`)', service: 'shop', entryPoints: ['web'] },
+            staff: { rule: 'Host(`shop.example`) && Path(`/own`)', service: 'empty', entryPoints: ['web'] },
+          },
+          services: {
+            shop: { loadBalancer: { servers: [{ url: `http://${backend}` }] } },
+            empty: { loadBalancer: { passHostHeader: true } },
+          },
         },
       }),
     args: ({ file }) => [`--configFile=${file}`],
     plan: (_, files, args) => planOfTraefik(args, files),
     label: { backend: 'shop@file' },
+    ownFailures: 1,
   },
 ];
 
@@ -114,7 +137,9 @@ function request(port: number, path: string): Promise<number> {
   });
 }
 
-it.for(routers)('the counts of $program have each answer once, also its own 502', async (router, { skip }) => {
+const cases = routers.map((router) => [[router.program, router.variant ?? []].flat().join(' with '), router] as const);
+
+it.for(cases)('the counts of %s have each answer once, also its own 502', async ([, router], { skip }) => {
   if (!isInstalled(router.program)) skip();
   const [web = 0, metrics = 0, backendPort = 0] = await freePorts(3);
   const folder = mkdtempSync(join(tmpdir(), 'starling-router-'));
@@ -149,17 +174,20 @@ it.for(routers)('the counts of $program have each answer once, also its own 502'
   // The last path tries to pass for a line with another status.
   const paths = ['/200', '/200', '/404', '/500', '/cut', String.raw`/200?\"-500-"code":500,"`];
   for (const path of paths) await request(web, path);
+  const { ownFailures = 0 } = router;
+  if (ownFailures > 0) expect(await request(web, '/own')).toBe(503);
   const sum = noCounts();
+  const own = noCounts();
   // A router may count a request only after its answer, so the request for status 201 may count too.
   await expect
     .poll(async () => {
       for (const counter of (await source.read()).counters.filter(({ counts }) => counts.requests > 0)) {
-        expect(counter).toMatchObject(router.label);
-        addCounts(sum, counter.counts);
+        if (counter.isOfRouter !== true) expect(counter).toMatchObject(router.label);
+        addCounts(counter.isOfRouter === true ? own : sum, counter.counts);
       }
-      return { ...sum, hasAll: sum.requests >= paths.length };
+      return { ...sum, hasAll: sum.requests >= paths.length, ownFailures: own.failed };
     })
-    .toMatchObject({ hasAll: true, failed: 2, rejected: 1 });
+    .toMatchObject({ hasAll: true, ownFailures, failed: 2, rejected: 1 });
   expect(sum.requests).toBeLessThanOrEqual(paths.length + 1);
   expect(sum.timed).toBeGreaterThanOrEqual(paths.length - 1);
 });

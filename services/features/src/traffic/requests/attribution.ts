@@ -23,6 +23,8 @@ import type { Router } from './router.js';
 export interface Attribution {
   readonly name: string;
   readonly sites: readonly string[];
+  /** True for the counter of a router's own failures, whose requests the counters of the sites have too. */
+  readonly isOfRouter?: boolean;
 }
 
 export interface Surroundings {
@@ -98,13 +100,23 @@ export class KnownSites {
     return this.#unproven.has(site);
   }
 
+  /**
+   * Whether a router's own failures may belong to a site that a probe already reports, or that must send no message. A
+   * router does not say which site got these failures.
+   */
+  get excusesRouters(): boolean {
+    const count = this.#failing.size + this.#closed.size + this.#unproven.size + this.#leftOut.length;
+    return count > 0 || !this.#surroundings.watchesAllNamespaces;
+  }
+
   /** Whether only nodes of a release up to 0.7.0 list the site, which do not name its counters. */
   lacksCounterTags(site: string): boolean {
     return this.#untagged.has(site);
   }
 
   /** Returns null for a counter that must be left out. */
-  attribute(router: Router, { hosts, backend }: CounterLabel): Attribution | null {
+  attribute(router: Router, { hosts, backend, isOfRouter }: CounterLabel): Attribution | null {
+    if (isOfRouter === true) return { name: `the router ${router.name}`, sites: [], isOfRouter };
     if (backend !== undefined) return router.isPod ? this.#ofService(backend) : this.#ofBackend(router, backend);
     if (router.countedName !== undefined)
       return { name: router.countedName, sites: this.has(router.countedName) ? [router.countedName] : [] };

@@ -10,7 +10,7 @@ export interface Counts {
   requests: number;
   /** Answers with a status from 500 on. */
   failed: number;
-  /** Answers with a status from 400 to 498. */
+  /** Answers with a status from 400 to 498, or with a status whose meaning is unknown. */
   rejected: number;
   /** Requests whose visitors stopped waiting, which routers count as status 499. */
   left: number;
@@ -31,6 +31,8 @@ export interface CounterLabel {
   readonly hosts?: readonly string[];
   /** The router's own name for a backend, such as `shop-web-80@kubernetes`. */
   readonly backend?: string;
+  /** True for all requests to the router, with only the failures that the router has answered by itself. */
+  readonly isOfRouter?: boolean;
 }
 
 export interface Counter extends CounterLabel {

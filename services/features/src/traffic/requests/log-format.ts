@@ -49,10 +49,13 @@ interface Step {
   readonly field: Field | null;
   /** The fixed text after the variable. It is empty at the end of the line. */
   readonly until: string;
+  /** True for a variable such as `$upstream_addr` before a space. After a retry, its value is a list with spaces. */
+  readonly isList: boolean;
 }
 
 const backslash = 92;
 const dot = 46;
+const earlierItems = /(?:[^ ,]+(?:, | : ))*/y;
 
 /** The fields hold the values of the line that was read last. */
 export class LineReader {
@@ -88,7 +91,7 @@ export class LineReader {
       if (isJoined) steps.pop();
       const isUsed = !isJoined && !steps.some((step) => step.field === field);
       if (isUsed && unit !== undefined) unitMs = unit;
-      steps.push({ field: isUsed ? field : null, until });
+      steps.push({ field: isUsed ? field : null, until, isList: isListVariable(parts[index], until) });
     }
     dropUnusedEnd(steps);
     const has = (wanted: Field): boolean => steps.some(({ field }) => field === wanted);
@@ -134,8 +137,8 @@ export class LineReader {
   read(line: string): boolean {
     this.#line = line;
     let start = this.#prefixLength;
-    for (const { field, until } of this.#steps) {
-      const end = until === '' ? line.length : endOfValue(line, until, start);
+    for (const { field, until, isList } of this.#steps) {
+      const end = until === '' ? line.length : endOfValue(line, until, isList ? startOfLastItem(line, start) : start);
       if (end < 0) return false;
       if (field === 'status') this.status = statusAt(line, start, end);
       else if (field === 'host') this.host = line.slice(start, end);
@@ -162,13 +165,25 @@ function dropUnusedEnd(steps: Step[]): Step[] {
   return steps;
 }
 
+function isListVariable(name: string | undefined, until: string): boolean {
+  return /^upstream_(?:addr|status|\w+_time|response_length|bytes_\w+)$/.test(name ?? '') && until.startsWith(' ');
+}
+
+/** nginx separates the attempts of a request by a comma, and the groups of servers by a colon. */
+function startOfLastItem(line: string, start: number): number {
+  earlierItems.lastIndex = start;
+  earlierItems.test(line);
+  return earlierItems.lastIndex;
+}
+
 function isPartOfNumber(code: number): boolean {
   return code === dot || (code >= 48 && code <= 57);
 }
 
 /** A value that has a backslash, or the first character of the text after it, does not match. */
-function patternOfGoodAnswer({ field, until }: Step): string {
+function patternOfGoodAnswer({ field, until, isList }: Step): string {
   const escape = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+  if (isList) return `[^\\n ,]*(?! : )${escape(until)}`;
   const value = field === 'status' ? '[23]\\d\\d' : `[^\\n\\\\${escape(until.slice(0, 1))}]*`;
   return (field === 'host' || field === 'duration' ? `(${value})` : value) + escape(until);
 }

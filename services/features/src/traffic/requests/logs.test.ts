@@ -149,3 +149,12 @@ describe('the logs of a configuration', () => {
     });
   });
 });
+
+it('a retried request counts with its own status, and a wildcard site has names of any depth', () => {
+  const counter = new LogCounter('log', '$host $upstream_addr $upstream_status $status', [['*.a.test'], ['b.test']]);
+  counter.write(`x.y.a.test 10.0.0.1:80 200 200
+x.a.test 10.0.0.1:80, 10.0.0.2:80 502, 200 500
+x.a.test 10.0.0.1:80 : 10.0.0.3:80 502 : 200 504
+`);
+  expect(counter.take()[0]).toMatchObject({ hosts: ['*.a.test'], counts: { requests: 3, failed: 2 } });
+});

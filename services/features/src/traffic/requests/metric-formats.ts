@@ -12,6 +12,19 @@ export type Labels = Readonly<Record<string, string | undefined>>;
  */
 export type Role = 'answers' | 'timed-answers' | 'timed' | 'bucket' | 'sum' | 'mean' | 'handled' | 'errors';
 
+/** What a status says about the visitor's answer. Only `good` proves that a visitor was served. */
+export type Outcome = 'good' | 'failed' | 'rejected' | 'left';
+
+/** What a series counts. An object without `host`, `backend` and `isOfRouter` stands for all requests. */
+export interface Counted {
+  readonly host?: string;
+  readonly backend?: string;
+  /** True for the totals of the router's entry points, which include the answers of all backends. */
+  readonly isOfRouter?: boolean;
+  /** Present if several handlers of one server count the same request, so that only one layer of handlers may be read. */
+  readonly layer?: { readonly server: string; readonly name: string; readonly hasAllAnswers: boolean };
+}
+
 export interface MetricFormat {
   /** Every page of the router has a metric with this prefix, also before the first request. */
   readonly prefix: string;
@@ -19,34 +32,69 @@ export interface MetricFormat {
   readonly roles: Readonly<Record<string, Role>>;
   /** The milliseconds in one unit of a duration. */
   readonly unitMs: number;
-  /** The label with the status, or with its first digit. */
-  readonly statusLabel: string;
-  /** Returns what a series counts, or null if the series must be left out. An empty object stands for all requests. */
-  readonly targetOf: (labels: Labels) => { readonly host?: string; readonly backend?: string } | null;
+  /** Returns what the status of a series means, or null for a status that begins a WebSocket. */
+  readonly outcomeOf: (labels: Labels) => Outcome | null;
+  /** Returns null if the series must be left out. */
+  readonly targetOf: (labels: Labels) => Counted | null;
+}
+
+/** Takes a status, or its first digit. A series without a status, such as a sum of durations, has no bad answers. */
+function httpOutcome(status: string | undefined): Outcome | null {
+  if (status === undefined || /^[23]/.test(status)) return 'good';
+  if (status.startsWith('1')) return null;
+  if (status === '499') return 'left';
+  return status.startsWith('5') ? 'failed' : 'rejected';
+}
+
+/**
+ * The statuses 4, 13, 14 and 15 are a timeout, an internal error, an unavailable server and lost data. Traefik writes 2
+ * (unknown) whenever the status comes in a trailer, so 2 is neither a good answer nor a failure.
+ */
+function grpcOutcome(status: string): Outcome {
+  if (status === '0') return 'good';
+  if (status === '1') return 'left';
+  return ['4', '13', '14', '15'].includes(status) ? 'failed' : 'rejected';
+}
+
+/** Istio writes the status 0 for a visitor who has left, and the status of a gRPC call beside the HTTP status. */
+function istioOutcome({ response_code: status, grpc_response_status: grpcStatus = '' }: Labels): Outcome | null {
+  if (status === '0') return 'left';
+  return status === '200' && grpcStatus !== '' ? grpcOutcome(grpcStatus) : httpOutcome(status);
 }
 
 function histogram(name: string, count: Role = 'timed-answers'): Record<string, Role> {
   return { [`${name}_count`]: count, [`${name}_bucket`]: 'bucket', [`${name}_sum`]: 'sum' };
 }
 
-/** A request passes each of Caddy's middlewares, such as `encode`, and exactly one of these handlers. */
-const answeringHandlers: readonly string[] = ['subroute', 'reverse_proxy', 'file_server', 'static_response'];
+/**
+ * A request passes each of Caddy's middlewares, such as `encode`, and exactly one answering handler. Since Caddy 2.11.2, a
+ * route counts only under its first handler, which may be a middleware. A redirect before that route is a static response.
+ */
+function caddyTarget({ handler = '', host, server = '' }: Labels): Counted | null {
+  if (handler === 'metrics') return null;
+  const hasAllAnswers = ['subroute', 'reverse_proxy', 'file_server'].includes(handler);
+  const name = hasAllAnswers || handler === 'static_response' ? 'answers' : handler;
+  return { ...(host !== undefined && { host }), layer: { server, name, hasAllAnswers } };
+}
 
 export const metricFormats: readonly MetricFormat[] = [
   {
     prefix: 'traefik_',
-    roles: histogram('service_request_duration_seconds'),
+    roles: { ...histogram('service_request_duration_seconds'), entrypoint_requests_total: 'answers' },
     unitMs: 1_000,
-    statusLabel: 'code',
-    // A WebSocket or a stream of events lasts as long as its visitor stays.
-    targetOf: ({ service = '', protocol = '' }) =>
-      ['websocket', 'sse'].includes(protocol) || service.endsWith('@internal') ? null : { backend: service },
+    outcomeOf: ({ code = '', protocol = '' }) =>
+      protocol.startsWith('grpc') && code.length < 3 ? grpcOutcome(code) : httpOutcome(code),
+    targetOf: ({ service, protocol = '' }) => {
+      // A WebSocket or a stream of events lasts as long as its visitor stays.
+      if (['websocket', 'sse'].includes(protocol) || service?.endsWith('@internal') === true) return null;
+      return service === undefined ? { isOfRouter: true } : { backend: service };
+    },
   },
   {
     prefix: 'nginx_ingress_controller_',
     roles: histogram('request_duration_seconds'),
     unitMs: 1_000,
-    statusLabel: 'status',
+    outcomeOf: ({ status }) => httpOutcome(status),
     targetOf: ({ namespace = '', service = '' }) =>
       ['', '-'].includes(service) ? null : { backend: `${namespace}/${service}` },
   },
@@ -54,14 +102,14 @@ export const metricFormats: readonly MetricFormat[] = [
     prefix: 'envoy_',
     roles: { cluster_upstream_rq_xx: 'answers', ...histogram('cluster_upstream_rq_time', 'timed') },
     unitMs: 1,
-    statusLabel: 'envoy_response_code_class',
+    outcomeOf: ({ envoy_response_code_class: digit }) => httpOutcome(digit),
     targetOf: ({ envoy_cluster_name: cluster }) => (cluster === undefined ? null : { backend: cluster }),
   },
   {
     prefix: 'istio_',
     roles: histogram('request_duration_milliseconds'),
     unitMs: 1,
-    statusLabel: 'response_code',
+    outcomeOf: istioOutcome,
     targetOf: ({ reporter, destination_service_namespace: namespace = '', destination_service_name: name = '' }) =>
       reporter !== 'source' || ['', 'unknown'].includes(namespace) ? null : { backend: `${namespace}/${name}` },
   },
@@ -73,17 +121,14 @@ export const metricFormats: readonly MetricFormat[] = [
       http_request_errors_total: 'errors',
     },
     unitMs: 1_000,
-    statusLabel: 'code',
-    targetOf: ({ handler = '', host }) => {
-      if (!answeringHandlers.includes(handler)) return null;
-      return host === undefined ? {} : { host };
-    },
+    outcomeOf: ({ code }) => httpOutcome(code),
+    targetOf: caddyTarget,
   },
   {
     prefix: 'haproxy_',
     roles: { backend_http_responses_total: 'answers', backend_response_time_average_seconds: 'mean' },
     unitMs: 1_000,
-    statusLabel: 'code',
+    outcomeOf: ({ code }) => httpOutcome(code),
     targetOf: ({ proxy }) => (proxy === undefined ? null : { backend: proxy }),
   },
 ];

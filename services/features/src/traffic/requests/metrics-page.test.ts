@@ -98,6 +98,31 @@ it.each([
   ]);
 });
 
+it.each([
+  ['traefik', 'protocol="grpc",code="5"', { rejected: 1, failed: 0 }],
+  ['traefik', 'protocol="grpc",code="2"', { rejected: 1, failed: 0 }],
+  ['traefik', 'protocol="grpc",code="14"', { requests: 1, failed: 1 }],
+  ['traefik', 'protocol="grpc",code="0"', { requests: 1, rejected: 0, failed: 0 }],
+  ['istio', 'response_code="0"', { left: 1 }],
+  ['istio', 'response_code="200",grpc_response_status="13"', { failed: 1 }],
+] as const)('%s counts an answer with %s as %j', (router, status, counts) => {
+  const series = {
+    traefik: 'service_request_duration_seconds_count{service="shop@file"',
+    istio: 'request_duration_milliseconds_count{reporter="source",destination_service_namespace="shop"',
+  }[router];
+  expect(reader()(`${router}_${series},${status}} 1`)).toMatchObject([{ counts }]);
+});
+
+it("Traefik's own failures are the failures of its entry points that no backend has counted", () => {
+  const page = `traefik_entrypoint_requests_total{code="200",entrypoint="web"} 80
+traefik_entrypoint_requests_total{code="500",entrypoint="web"} 20
+traefik_service_request_duration_seconds_count{code="500",service="shop@file"} 5`;
+  expect(reader()(page)).toMatchObject([
+    { isOfRouter: true, counts: { requests: 100, failed: 15 } },
+    { backend: 'shop@file', counts: { requests: 5, failed: 5 } },
+  ]);
+});
+
 it('the page of another program is unknown, and a huge page or an endless line ends the request', () => {
   expect(reader()('<html>\nnode_load1 0.5\n')).toBeNull();
   const page = new MetricsPage();

@@ -2,8 +2,17 @@
  * Turns successive pages of Prometheus text into the requests between them. Most lines of a page are buckets that nobody
  * needs, so a line is skipped by its name or by its last label. The labels of a series are parsed only once.
  */
+import { groupBy } from '@starling/contract';
+import { sumOf } from '../../records/request-counts.js';
 import { copyOf, type Counter, type CounterLabel, type Counts, noCounts, slowFromMs } from './counts.js';
-import { type Labels, type MetricFormat, metricFormats, type Role } from './metric-formats.js';
+import {
+  type Counted,
+  type Labels,
+  type MetricFormat,
+  metricFormats,
+  type Outcome,
+  type Role,
+} from './metric-formats.js';
 import { SiteIndex, type SiteNames } from './site-names.js';
 
 export interface PageOptions {
@@ -20,7 +29,10 @@ interface Metric {
 
 /** The sums of one counter on the present page. */
 interface Target {
+  /** Unique within the page. The targets of several servers or layers may share the key of a counter. */
+  readonly id: string;
   readonly key: string;
+  layer: Counted['layer'];
   readonly label: CounterLabel;
   counts: Counts;
   fast: number;
@@ -34,7 +46,7 @@ interface Target {
 interface Series {
   /** Null for a series that is left out. */
   readonly target: Target | null;
-  readonly outcome: 'failed' | 'rejected' | 'left' | null;
+  readonly outcome: Outcome | null;
   value: number;
   page: number;
 }
@@ -98,8 +110,10 @@ export class MetricsPage {
     this.#targets = new Map();
     for (const [key, { page, target }] of this.#series)
       if (page !== this.#page) this.#series.delete(key);
-      else if (target !== null) this.#targets.set(target.key, target);
-    const counters = [...this.#targets.values()].map((target) => this.#counterOf(target));
+      else if (target !== null) this.#targets.set(target.id, target);
+    const counters = withOwnFailures(
+      withOneLayer([...this.#targets.values()]).map((target) => this.#counterOf(target)),
+    );
     const hadBaseline = this.#hasBaseline;
     this.#hasBaseline = true;
     return hadBaseline ? counters : [];
@@ -143,7 +157,7 @@ export class MetricsPage {
     const { role, format } = metric;
     if (role === 'answers' || role === 'timed-answers') {
       counts.requests += increase;
-      if (outcome !== null) counts[outcome] += increase;
+      if (outcome !== null && outcome !== 'good') counts[outcome] += increase;
     }
     if (role === 'timed' || role === 'timed-answers') counts.timed += increase;
     else if (role === 'sum') counts.durationMs += increase * format.unitMs;
@@ -160,23 +174,35 @@ export class MetricsPage {
     const labels: Labels = Object.fromEntries(
       Array.from(copy.matchAll(/[{,]\s*(\w+)="((?:[^"\\]|\\.)*)"/g), ([, name = '', value]) => [name, value]),
     );
-    const status = labels[format.statusLabel] ?? '';
-    // Status 101 begins a WebSocket.
-    const target = status.startsWith('1') ? null : this.#targetOf(format.targetOf(labels));
-    const series = { target, outcome: outcomeOf(status), value: 0, page: 0 };
+    const outcome = format.outcomeOf(labels);
+    const target = outcome === null ? null : this.#targetOf(format.targetOf(labels));
+    const series = { target, outcome, value: 0, page: 0 };
     this.#series.set(copy, series);
     return series;
   }
 
-  #targetOf(counted: ReturnType<MetricFormat['targetOf']>): Target | null {
+  #targetOf(counted: Counted | null): Target | null {
     if (counted === null) return null;
-    const hosts = counted.host === undefined ? undefined : this.#sites.find(counted.host);
-    if (counted.host !== undefined && hosts === undefined) return null;
-    const key = counted.backend ?? (hosts === undefined ? 'all' : `host ${hosts[0]}`);
-    const label = hosts === undefined ? counted : { hosts };
-    const target = this.#targets.get(key) ?? { key, label: label as CounterLabel, slowAfterMs: 0, ...noSums() };
-    this.#targets.set(key, target);
+    const { layer, host, ...label } = counted;
+    const named =
+      host === undefined
+        ? { key: label.backend ?? (label.isOfRouter === true ? 'router' : 'all'), label }
+        : this.#siteOf(host);
+    if (named === null) return null;
+    const id = layer === undefined ? named.key : `${named.key} ${layer.server} ${layer.name}`;
+    const target = this.#targets.get(id) ?? { id, ...named, layer, slowAfterMs: 0, ...noSums() };
+    if (layer?.hasAllAnswers === true) target.layer = layer;
+    this.#targets.set(id, target);
     return target;
+  }
+
+  /** Caddy writes `_other` for a header `Host` that has a port or matches a wildcard, so all sites share that counter. */
+  #siteOf(host: string): Pick<Target, 'key' | 'label'> | null {
+    const { sites } = this.#sites;
+    if (host === '_other' && sites.length > 1)
+      return { key: 'other hosts', label: { hosts: [...new Set(sites.flat())] } };
+    const hosts = host === '_other' ? sites[0] : this.#sites.find(host);
+    return hosts === undefined ? null : { key: `host ${hosts[0]}`, label: { hosts } };
   }
 
   #counterOf(target: Target): Counter {
@@ -198,10 +224,22 @@ export class MetricsPage {
   }
 }
 
-function outcomeOf(status: string): Series['outcome'] {
-  if (status === '499') return 'left';
-  if (status.startsWith('4')) return 'rejected';
-  return status.startsWith('5') ? 'failed' : null;
+/** Keeps the layer that has all answers of its server, or else the busiest layer. */
+function withOneLayer(targets: readonly Target[]): Target[] {
+  const rankOf = ({ layer }: Target): number => Number(layer?.hasAllAnswers);
+  return [...groupBy(targets, ({ key, layer }) => `${key} ${layer?.server}`).values()].flatMap((layers) =>
+    [...layers].sort((a, b) => rankOf(b) - rankOf(a) || b.handled - a.handled).slice(0, 1),
+  );
+}
+
+/** The router's counter keeps all requests, but only the failures that no backend has counted, such as a 503 without a server. */
+function withOwnFailures(counters: readonly Counter[]): Counter[] {
+  const ofBackends = sumOf(counters, ({ counts, isOfRouter }) => (isOfRouter === true ? 0 : counts.failed));
+  return counters.map((counter) => {
+    if (counter.isOfRouter !== true) return counter;
+    const { requests, failed } = counter.counts;
+    return { ...counter, counts: { ...noCounts(), requests, failed: Math.max(0, failed - ofBackends) } };
+  });
 }
 
 function noSums(): Pick<Target, 'counts' | 'fast' | 'handled' | 'errors'> {

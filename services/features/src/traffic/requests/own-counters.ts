@@ -78,13 +78,13 @@ export class OwnCounters {
       }
       const judge = known?.judge ?? newJudge(router.isPod ? othersOf(attribution.name) : []);
       const { name, sites } = known !== undefined && keepsSites(known, attribution, step.sites) ? known : attribution;
-      this.#counters.set(key, { name, sites, unit: router.unit, slowAfterMs: counter.slowAfterMs, judge });
+      this.#counters.set(key, { ...attribution, name, sites, unit: router.unit, slowAfterMs: counter.slowAfterMs, judge });
       judge.step({
         counts: ofKey.reduce((sum, one) => addCounts(sum, one.counter.counts), noCounts()),
         seconds,
         nowMs: step.nowMs,
         isProbeFailing: sites.some((site) => step.sites.isFailing(site)),
-        isClosed: sites.some((site) => step.sites.isClosed(site)),
+        isClosed: isClosed({ ...attribution, sites }, step.sites),
         isUnproven: sites.length > 0 && sites.every((site) => step.sites.isUnproven(site)),
         criticalShare: step.criticalShare,
       });
@@ -133,6 +133,10 @@ export class OwnCounters {
 function keepsSites(known: OwnCounter, present: Attribution, sites: KnownSites): boolean {
   const isKept = (site: string): boolean => isDormant(site, sites) || sites.lacksCounterTags(site);
   return known.judge.alarm !== null || (present.sites.length === 0 && known.sites.some(isKept));
+}
+
+function isClosed({ sites, isOfRouter }: Attribution, known: KnownSites): boolean {
+  return isOfRouter === true ? known.excusesRouters : sites.some((site) => known.isClosed(site));
 }
 
 function isDormant(site: string, sites: KnownSites): boolean {

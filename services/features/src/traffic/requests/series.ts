@@ -22,7 +22,9 @@ type Measure = (typeof measures)[number];
 
 /** Returns the counters that know a measure, by the name of their site. */
 function bySite(counters: readonly OwnCounter[], { count }: Measure): [string, readonly OwnCounter[]][] {
-  const knowing = counters.filter(({ slowAfterMs }) => count !== 'slow' || slowAfterMs > 0);
+  const knowing = counters.filter(({ slowAfterMs, isOfRouter }) =>
+    isOfRouter === true ? count === 'failed' : count !== 'slow' || slowAfterMs > 0,
+  );
   return [...groupBy(knowing, ({ name }) => name)];
 }
 

@@ -3,6 +3,8 @@
 /** The names of one site. An empty name stands for the default site. */
 export type SiteNames = readonly string[];
 
+const maxHostLength = 253;
+
 export class SiteIndex {
   readonly #sites = new Map<string, SiteNames>();
 
@@ -19,6 +21,16 @@ export class SiteIndex {
     const exact = this.#sites.get(authority);
     if (exact !== undefined) return exact;
     const host = authority.toLowerCase().replace(/\.?(?::\d+)?$/, '');
-    return this.#sites.get(host) ?? this.#sites.get(host.replace(/^[^.]*/, '*')) ?? this.#sites.get('');
+    return this.#sites.get(host) ?? this.#findWildcard(host) ?? this.#sites.get('');
+  }
+
+  /** A wildcard stands for one or more labels, and the longest wildcard wins. */
+  #findWildcard(host: string): SiteNames | undefined {
+    const name = host.slice(-maxHostLength);
+    for (let dot = name.indexOf('.'); dot >= 0; dot = name.indexOf('.', dot + 1)) {
+      const site = this.#sites.get(`*${name.slice(dot)}`);
+      if (site !== undefined) return site;
+    }
+    return undefined;
   }
 }
