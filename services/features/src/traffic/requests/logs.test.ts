@@ -3,9 +3,10 @@ import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
 import { ConfigurationFiles } from '../entrances/servers/configuration.js';
 import type { Counter } from './counts.js';
 import { LogCounter } from './log-counter.js';
+import { maxLogBytes } from './log-files.js';
 import { commonFormat, fromApacheFormat } from './log-format.js';
 import { planOfApache, planOfNginx } from './server-logs.js';
-import { maxLogBytes, openSource } from './sources.js';
+import { openSource } from './sources.js';
 
 const path = '/var/log/nginx/access.log';
 const lineOf = (status: number, client = '198.51.100.7', agent = 'Mozilla/5.0'): string =>

@@ -128,7 +128,9 @@ describe('a counter', () => {
       nodes: [{ id: 'a', name: 'web-1', state: 'alive' }],
       record: (kind: unknown) => (kind === entrancesKind ? list : { scope }),
     } as never);
-    const containers = [{ unit: 'container shop/web', routingLabels: { 'traefik.http.services.front.loadbalancer.server.port': '80' } }] as never;
+    const containers = [
+      { unit: 'container shop/web', routingLabels: { 'traefik.http.services.front.loadbalancer.server.port': '80' } },
+    ] as never;
     const sites = new KnownSites({ view, scope, checks: [], failingChecks: [], containers, watchesAllNamespaces });
     return sites.attribute(
       { name: 'nginx', unit: 'nginx.service', ports: [443], isPod: scope !== '' } as never as Router,
@@ -159,7 +161,7 @@ describe('a counter', () => {
     ['shop-web-80@kubernetes', 'shop.example'],
     ['shop-web-api-80@kubernetes', 'api.example'],
     ['shop-outer-web-api-80@kubernetesingressnginx', 'api.example'],
-    // The hashes of these two rules come from the tests of Traefik.
+    // The first of these two names comes from the tests of Traefik.
     ['default-test-route-6b204d94623b3df4370c@kubernetescrd', 'foo.com/bar'],
     ['default-test-route-77c62dfe9517144aeeaa@kubernetescrd', 'foo.com/bar'],
     ['default-green-80@kubernetescrd', 'split.example'],

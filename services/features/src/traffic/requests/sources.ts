@@ -1,22 +1,11 @@
 /** Reads the counts of one router: from its page of metrics, from its access logs, or from the output of its container. */
-import { basename } from 'node:path/posix';
-import { withoutAddresses } from '../../platform/foreign-text.js';
-import { reasonOf } from '../../platform/machine/errors.js';
-import type { OpenFile } from '../../platform/machine/host.js';
 import type { Machine } from '../../platform/machine/machine.js';
 import { type Probes, refusedPage } from '../../platform/probes/probes.js';
-import type { Counter, CountGap, CountSource, SourceReading } from './counts.js';
+import type { CountGap, CountSource } from './counts.js';
 import { LogCounter } from './log-counter.js';
+import { type DeclaredLog, filesSource, flood } from './log-files.js';
 import { commonFormat } from './log-format.js';
 import { MetricsPage, type PageOptions } from './metrics-page.js';
-import type { SiteNames } from './site-names.js';
-
-export interface DeclaredLog {
-  readonly path: string;
-  /** The format in the notation of nginx. */
-  readonly format: string;
-  readonly sites: readonly SiteNames[];
-}
 
 export interface PagePlan extends PageOptions {
   readonly type: 'page';
@@ -36,17 +25,7 @@ export type SourcePlan =
 export type SourceTools = { readonly machine: Machine; readonly probes: Pick<Probes, 'readPage'> };
 
 const pageTimeoutMs = 10_000;
-const fileTimeoutMs = 20_000;
-/** The logs of a router are read up to this size in each step, which is about 9,000 lines a second. */
-export const maxLogBytes = 64 * 1_024 * 1_024;
-const minBytesPerLog = 256 * 1_024;
-const readBytes = 1_024 * 1_024;
-/** V8 allocates a text below 128 KiB cheaply, among the young objects. */
-const pieceBytes = 96 * 1_024;
-const maxLineLength = 65_536;
 const maxOutputLines = 20_000;
-const systemFolder = '/var/log';
-const flood: CountGap = { reason: 'limit', text: 'the log grows too fast, so only its latest lines are counted' };
 
 export function openSource(plan: SourcePlan, { machine, probes }: SourceTools): CountSource {
   switch (plan.type) {
@@ -81,114 +60,6 @@ function pageSource(plan: PagePlan, probes: SourceTools['probes']): CountSource 
       return { counters: [], gap: { reason: 'requests-unreadable', text, isFault: true, isRefused } };
     },
   };
-}
-
-function filesSource(logs: readonly DeclaredLog[], planGap: CountGap | undefined, machine: Machine): CountSource {
-  const followers = logs.map((log) => new LogFollower(log, machine));
-  return {
-    read: async () => {
-      const counters: Counter[] = [];
-      const gaps: CountGap[] = [];
-      let leftBytes = maxLogBytes;
-      for (const follower of followers) {
-        const reading = await follower.read(Math.max(minBytesPerLog, leftBytes));
-        leftBytes -= follower.lastBytes;
-        counters.push(...reading.counters);
-        if (reading.gap !== undefined) gaps.push(reading.gap);
-      }
-      return { counters, gap: gaps.find(({ isFault }) => isFault) ?? gaps[0] ?? planGap };
-    },
-  };
-}
-
-/** Follows one file through rotations. The lines that the old file got in its last seconds are lost. */
-class LogFollower {
-  /** The number of bytes of the last read. */
-  lastBytes = 0;
-  readonly #path: string;
-  readonly #machine: Machine;
-  readonly #counter: LogCounter;
-  #position: { readonly inode: number; readonly offset: number } | undefined;
-
-  constructor({ path, format, sites }: DeclaredLog, machine: Machine) {
-    this.#path = path;
-    this.#machine = machine;
-    this.#counter = new LogCounter(path, format, sites);
-  }
-
-  async read(maxBytes: number): Promise<SourceReading> {
-    const name = withoutAddresses(basename(this.#path));
-    const isFirst = this.#position === undefined;
-    this.lastBytes = 0;
-    try {
-      const isCut = await this.#readNewLines(maxBytes);
-      const counters = this.#counter.take();
-      if (this.#counter.hasUnknownFormat)
-        return { counters: [], gap: { reason: 'log-format', text: `${name} has an unknown format`, isFault: true } };
-      return { counters: isFirst ? [] : counters, gap: isCut ? flood : undefined };
-    } catch (error) {
-      const { code } = error as NodeJS.ErrnoException;
-      const words = { EACCES: 'is closed to the node', ELOOP: 'is a link', ENOENT: 'does not exist' };
-      const text = `${name} ${(words as Record<string, string>)[code ?? ''] ?? `cannot be read: ${reasonOf(error)}`}`;
-      return { counters: [], gap: { reason: 'requests-unreadable', text, isFault: true } };
-    }
-  }
-
-  /** Returns true if lines were skipped. No link is followed, because the server's user may own the folder of the log. */
-  async #readNewLines(maxBytes: number): Promise<boolean> {
-    const { host, root } = this.#machine;
-    const known = this.#position;
-    // Most logs of a server with many sites have no new line, and opening a file costs five calls.
-    const seen = known && (await host.statAsync(root + this.#path));
-    if (seen !== undefined && seen.ino === known?.inode && seen.size === known.offset) return false;
-    const trustedFolder = this.#path.startsWith(`${systemFolder}/`) ? systemFolder : '/';
-    const file = await host.openFile(root + this.#path, root + trustedFolder);
-    try {
-      const status = await file.stat();
-      if (!status.isFile()) throw new Error('it is no regular file');
-      const { ino: inode, size } = status;
-      const unread = known === undefined ? size : known.inode === inode && known.offset <= size ? known.offset : 0;
-      const start = Math.max(unread, size - maxBytes);
-      this.#position = { inode, offset: size };
-      this.lastBytes = size - start;
-      if (start === size) return false;
-      const restLength = await this.#count(piecesOf(file, start, size), start > unread);
-      this.#position = { inode, offset: size - restLength };
-      return start > unread;
-    } finally {
-      await file.close();
-    }
-  }
-
-  /** Returns the length of the last line if that line is incomplete. */
-  async #count(pieces: AsyncIterable<Uint8Array>, beginsInsideLine: boolean): Promise<number> {
-    let rest = '';
-    let isSkipping = beginsInsideLine;
-    for await (const bytes of pieces) {
-      const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
-      // Joining the whole piece to the rest of the previous piece would copy it.
-      const firstLength = text.indexOf('\n') + 1;
-      if (firstLength > 0 && !isSkipping) this.#counter.write(rest + text.slice(0, firstLength));
-      if (firstLength === 0) rest += text;
-      else rest = text.slice(firstLength + this.#counter.write(text.slice(firstLength)));
-      isSkipping = (isSkipping && firstLength === 0) || rest.length > maxLineLength;
-      if (isSkipping) rest = '';
-    }
-    return rest.length;
-  }
-}
-
-/** Yields the bytes from `start` up to `end`. A piece is valid until the next one, because a new buffer costs more than its read. */
-async function* piecesOf(file: OpenFile, start: number, end: number): AsyncGenerator<Uint8Array> {
-  const signal = AbortSignal.timeout(fileTimeoutMs);
-  if (file.read === undefined) return yield* file.createReadStream({ autoClose: false, signal, start, end: end - 1 });
-  const buffer = Buffer.allocUnsafe(Math.min(readBytes, end - start));
-  for (let position = start; position < end; signal.throwIfAborted()) {
-    const { bytesRead } = await file.read(buffer, 0, Math.min(buffer.length, end - position), position);
-    if (bytesRead === 0) return;
-    for (let at = 0; at < bytesRead; at += pieceBytes) yield buffer.subarray(at, Math.min(bytesRead, at + pieceBytes));
-    position += bytesRead;
-  }
 }
 
 /** The images of nginx and Apache write their access log to the standard output, between the lines of their error log. */
