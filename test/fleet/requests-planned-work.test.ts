@@ -101,7 +101,8 @@ it('the requests in a shared log do not repeat an acknowledged outage', async ()
 });
 
 it('a silence of the machine of a backend covers the requests to its site', async () => {
-  const prepare = (machine: Machine): void => countRequests(machine, 'nginx', { 'shop.example': { perSecond: 3 } });
+  const prepare = (machine: Machine): void =>
+    void countRequests(machine, 'nginx', { 'shop.example': { perSecond: 3 } });
   const machines = [
     { name: 'web-1', isSender: true, services: [{ ...nginx, calls: ['app-1:8080'] }], prepare },
     { name: 'app-1', services: [{ ...application, calls: [] }] },
@@ -142,14 +143,21 @@ it('a warning about requests does not become critical when the owner scales the 
 
 it('the failures that a router answers by itself are told if no probe sees them, and repeat no outage', async () => {
   const { cluster, fleet } = await startCluster();
+  cluster.ingress.sites.set('uncounted.example', { service: 'shop/web', isIngressRoute: true });
+  await fleet.run('2m');
   const unrouted = ControllerCounts.of(cluster).addVisitors('staff.example', { perSecond: 1, brokenShare: 1 });
   expect(await textsAfter(fleet, '4m')).toEqual([
     expect.stringMatching(/^Warning: requests to the router ingress\/traefik are failing: 2\d %/),
   ]);
   unrouted.perSecond = 0;
   expect(await textsAfter(fleet, '4m')).toEqual([expect.stringMatching(/^Resolved/)]);
+  expect((await fleet.api('getCoverage')).gaps).toContainEqual(
+    expect.objectContaining({ text: 'no metric counts uncounted.example', state: 'open' }),
+  );
   cluster.replacePods('shop/web', 'wrong image');
-  expect(await textsAfter(fleet, '5m')).toEqual([expect.stringMatching(/^Critical: shop\.example is down/)]);
+  const texts = (await textsAfter(fleet, '4m')).join();
+  expect(texts).toMatch(/^Critical: .*shop\.example/);
+  expect(texts).not.toMatch(/the router/);
 });
 
 it('a removed backend pages nobody after half an hour, nor after a restart of the nodes', async () => {

@@ -16,7 +16,7 @@ async function expectTexts(fleet: Fleet, duration: Duration, ...patterns: RegExp
 }
 
 function startHost(router: 'nginx' | 'traefik', sites: Record<string, SiteTraffic>, logs = 'true'): Promise<Fleet> {
-  const prepare = (machine: Machine): void => countRequests(machine, router, sites);
+  const prepare = (machine: Machine): void => void countRequests(machine, router, sites);
   return Fleet.start({
     machines: [{ name: 'web-1', isSender: true, services: [{ ...nginx, name: router }], prepare }],
     settings: { STARLING_ENTRANCES: 'notify', STARLING_LOGS: logs },
@@ -55,6 +55,31 @@ it('a broken path is one message, which neither a restart nor a closed log resol
   expect(others).toEqual([]);
   const { report } = await fleet.api('getIncidentReport', { params: { id } });
   expect(report.figures).toContainEqual({ label: 'Failed requests', value: expect.stringMatching(/^\d+ of [\d,]+$/) });
+});
+
+it('an edit that nginx has not loaded changes nothing, and a log that nginx has not reopened is a loss', async () => {
+  let server = { accessLog: '' };
+  const prepare = (machine: Machine): void => {
+    server = countRequests(machine, 'nginx', { 'shop.example': { perSecond: 1 } });
+  };
+  const machines = [{ name: 'web-1', isSender: true, services: [nginx], prepare }];
+  const fleet = await Fleet.start({ machines, settings: { STARLING_ENTRANCES: 'notify', STARLING_LOGS: 'true' }, warmUp: '3m' });
+  const { files, node } = fleet.machine('web-1');
+  const configuration = files.read('/etc/nginx/nginx.conf');
+  files.write('/etc/nginx/nginx.conf', configuration.replace('access.log', 'news.log'));
+  await expectTexts(fleet, '3m');
+  expect((await fleet.api('getCoverage')).gaps.filter(({ subject }) => subject.includes('requests'))).toEqual([]);
+
+  files.write('/etc/nginx/nginx.conf', configuration);
+  const log = server.accessLog;
+  server.accessLog = `${log}.1`;
+  files.write(server.accessLog, '');
+  await expectTexts(fleet, '9m', /^Warning: Starling has a new blind spot.*access\.log does not show Starling's probes/s);
+  expect((await fleet.api('getCheck', { params: { id: 'shop.example' } })).check.requests).toBeUndefined();
+  node.restart();
+  await expectTexts(fleet, '3m');
+  server.accessLog = log;
+  await expectTexts(fleet, '2m', /^Resolved: Starling/);
 });
 
 it('an outage of sites that share a log has one start and one end', async () => {

@@ -123,6 +123,12 @@ const table = {
     remedy:
       "Let the node read the router's configuration and log, or reach its metrics. `STARLING_REQUESTS_FROM` names another source (docs/detect/requests.md).",
   },
+  'requests-uncounted': {
+    class: 'fault',
+    text: "the router's counts lack Starling's own probes",
+    remedy:
+      'After a rotation, let the server reopen its log, as with `nginx -s reopen`. Otherwise let the router log or count the requests to the site (docs/detect/requests.md).',
+  },
   'no-machine-access': {
     class: 'obstacle',
     text: 'no access to the machines',

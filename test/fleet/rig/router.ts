@@ -124,23 +124,28 @@ export function countRequests(
   machine: Machine,
   router: 'nginx' | 'traefik',
   traffic: Readonly<Record<string, SiteTraffic>>,
-): void {
+): { accessLog: string } {
   const { files, fleet } = machine;
+  // A test may name another file, as when nginx keeps writing to a log that a rotation has renamed.
+  const server = { accessLog };
   const service = machine.service(router);
   const sites = new Map(Object.entries(traffic));
   let run = { pid: 0, metrics: new TraefikMetrics() };
   const metrics = (): TraefikMetrics =>
     (run = run.pid === service.pid ? run : { pid: service.pid, metrics: new TraefikMetrics() }).metrics;
   const writeLog = (answers: readonly Answer[]): void => {
-    if (files.read(accessLog).length > maxLogLength) files.remove(accessLog);
+    if (files.read(server.accessLog).length > maxLogLength) files.remove(server.accessLog);
     const lineOf = ({ client, request = 'GET /orders/k7f3a9', status }: Answer): string =>
       `${client} - - [01/Jan/2027:08:00:00 +0000] "${request} HTTP/1.1" ${status} 9 "-" "-"\n`;
-    files.append(accessLog, answers.map(lineOf).join(''));
+    files.append(server.accessLog, answers.map(lineOf).join(''));
   };
   if (router === 'nginx') {
     const servers = [...sites.keys()].map((site) => `server { listen 80; server_name ${site}; }`);
     files.write('/etc/nginx/nginx.conf', `http { access_log ${accessLog}; ${servers.join(' ')} }`);
     files.write(accessLog, '');
+    logProbes(machine, (lines) => {
+      if (service.process !== null && !files.failures.has(server.accessLog)) files.append(server.accessLog, lines);
+    });
   } else {
     files.write(
       '/etc/traefik/traefik.yml',
@@ -158,4 +163,18 @@ export function countRequests(
       else metrics().count(`${site}@file`, answers);
     },
   );
+  return server;
+}
+
+/** Calls `write` with a line for each HTTP probe that a machine has sent to its own address. */
+function logProbes({ fleet, name, address }: Machine, write: (lines: string) => void): void {
+  const line = `${address} - - [01/Jan/2027:08:00:00 +0000] "GET / HTTP/1.1" 200 9 "-" "Starling/0.0.0 (check)"\n`;
+  let loggedCount = 0;
+  fleet.every(1_000 * tickSeconds, () => {
+    const own = fleet.probes
+      .slice(loggedCount)
+      .filter(({ from, request }) => from === name && request.target.host === address);
+    loggedCount = fleet.probes.length;
+    if (own.length > 0) write(line.repeat(own.length));
+  });
 }

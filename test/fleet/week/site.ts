@@ -46,7 +46,7 @@ export function trafficOf(proxy: Machine): SiteTraffic {
 
 const countingProxy = {
   settings: { STARLING_LOGS: 'true' },
-  prepare: (proxy: Machine): void => countRequests(proxy, 'nginx', { 'shop.example': trafficOf(proxy) }),
+  prepare: (proxy: Machine): void => void countRequests(proxy, 'nginx', { 'shop.example': trafficOf(proxy) }),
 };
 
 export async function startSite(seed: number): Promise<Fleet> {

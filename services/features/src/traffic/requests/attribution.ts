@@ -72,7 +72,11 @@ export class KnownSites {
       scope === '' ? (lists[0]?.entrances ?? []) : ofCluster.map(({ name, facts }) => ({ ...facts, name }));
     this.#byBackend = groupBy(this.#entrances, ({ backend }) => backend);
     this.#byCounterTag = groupBy(ofCluster.flatMap(agreedTagsOf), ({ tag }) => tag);
-    this.#untagged = new Set(ofCluster.flatMap(({ name, probers }) => [...probers.values()].some(({ counterTags }) => counterTags) ? [] : name));
+    this.#untagged = new Set(
+      ofCluster.flatMap(({ name, probers }) =>
+        [...probers.values()].some(({ counterTags }) => counterTags) ? [] : name,
+      ),
+    );
     this.#names = new Set([...this.#entrances, ...checks].map(({ name }) => name));
     const failing = lists.flatMap(({ entrances }) => entrances.filter(isFailing).map(({ name }) => name));
     this.#failing = new Set([...failing, ...surroundings.failingChecks]);
@@ -107,6 +111,20 @@ export class KnownSites {
   get excusesRouters(): boolean {
     const count = this.#failing.size + this.#closed.size + this.#unproven.size + this.#leftOut.length;
     return count > 0 || !this.#surroundings.watchesAllNamespaces;
+  }
+
+  /** Whether the probe of a site of this counter gets answers, and so must show in the counter. */
+  isProbed(router: Router, label: CounterLabel): boolean {
+    const sites = this.attribute(router, label)?.sites ?? [];
+    return this.#entrances.some(({ name, usual }) => usual !== 'none' && sites.includes(name) && !this.isFailing(name));
+  }
+
+  /** Returns the sites whose probes get a page through a router. A router may give other answers, such as a redirect, by itself. */
+  pagesAt(router: Router): string[] {
+    const entrances = router.isPod
+      ? this.#entrances.filter(({ controller }) => controller !== '')
+      : this.#entrancesOf(router);
+    return entrances.flatMap(({ name, usual }) => (usual === 'page' && !this.isFailing(name) ? name : []));
   }
 
   /** Whether only nodes of a release up to 0.7.0 list the site, which do not name its counters. */
@@ -157,7 +175,9 @@ export class KnownSites {
 
   /** Without labels of containers, nothing says which host names lead to a backend. The backend then keeps its own name. */
   #ofBackend(router: Router, label: string): Attribution | null {
-    const container = label.endsWith('@docker') ? this.#surroundings.containers.find((one) => counterNamesOf(one).includes(dashed(label.toLowerCase()))) : undefined;
+    const container = label.endsWith('@docker')
+      ? this.#surroundings.containers.find((one) => counterNamesOf(one).includes(dashed(label.toLowerCase())))
+      : undefined;
     if (container !== undefined) {
       const sites = this.#byBackend.get(container.unit) ?? [];
       if (sites.length > 0) return attributionOf(sites.map(({ name }) => name));

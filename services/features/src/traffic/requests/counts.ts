@@ -57,10 +57,15 @@ export interface SourceReading {
   /** The requests since the previous good read. The first read has no counters, because it only marks the start. */
   readonly counters: readonly Counter[];
   readonly gap?: CountGap | undefined;
+  /** True if this read shows that the running router does what the source expects of it. */
+  readonly isConfirmed?: boolean;
+  /** True while a log is too newly opened to tell whether its server writes to it. */
+  readonly isUndecided?: boolean;
 }
 
 export interface CountSource {
-  read(): Promise<SourceReading>;
+  /** @param isProbed tells whether Starling's probes pass a counter at present */
+  read(isProbed?: (label: CounterLabel) => boolean): Promise<SourceReading>;
 }
 
 export function noCounts(): Counts {

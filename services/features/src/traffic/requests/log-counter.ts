@@ -53,6 +53,7 @@ export class LogCounter {
   #step = 0;
   #unreadLines = 0;
   #hasReadLine = false;
+  #hasReadProbe = false;
 
   /** @param sites the sites that write into this log; none if the log has the requests of the whole router */
   constructor(key: string, format: string, sites: readonly SiteNames[]) {
@@ -71,6 +72,15 @@ export class LogCounter {
     return this.#hasReadLine;
   }
 
+  get hasReadProbe(): boolean {
+    return this.#hasReadProbe;
+  }
+
+  /** True if the latest line has the declared format. */
+  get fitsLatestLine(): boolean {
+    return this.#unreadLines === 0;
+  }
+
   /** Counts the whole lines of a text, and returns the length of these lines. */
   write(text: string): number {
     const reader = this.#reader;
@@ -79,8 +89,10 @@ export class LogCounter {
     let probeAt = nextProbeIn(text, 0);
     let start = 0;
     for (let end; (end = text.indexOf('\n', start)) >= 0; start = end + 1) {
-      if (probeAt < end) probeAt = nextProbeIn(text, end);
-      else if (this.#read(text, start, end)) {
+      if (probeAt < end) {
+        probeAt = nextProbeIn(text, end);
+        this.#noteProbe(text.slice(start, end));
+      } else if (this.#read(text, start, end)) {
         this.#unreadLines = 0;
         this.#hasReadLine = true;
         const counts = ofAll ?? this.#counts.get(this.#index.find(reader.host) ?? this.#allHosts);
@@ -112,6 +124,12 @@ export class LogCounter {
       if (weight < Math.max(0.8, this.#sampleWeight / 100)) this.#regulars.delete(address);
       else this.#regulars.set(address, weight * sampleDecay);
     return counters;
+  }
+
+  /** A probe is no visitor, but shows that the server writes this log, and in which format. */
+  #noteProbe(line: string): void {
+    this.#hasReadProbe = true;
+    this.#unreadLines = this.#reader.read(line) ? 0 : this.#unreadLines + 1;
   }
 
   /** Most lines have a good answer, whose client matters only if the line is sampled. */

@@ -1,10 +1,13 @@
-/** Follows the access logs of one server. */
+/**
+ * Follows the access logs of one server. Starling's probes add a line a minute to the log of each site. So a log that stays
+ * empty is not written, as after a rotation without a reopening, and is a gap instead of a count of zero.
+ */
 import { basename } from 'node:path/posix';
 import { withoutAddresses } from '../../platform/foreign-text.js';
 import { reasonOf } from '../../platform/machine/errors.js';
 import type { OpenFile } from '../../platform/machine/host.js';
 import type { Machine } from '../../platform/machine/machine.js';
-import type { Counter, CountGap, CountSource, SourceReading } from './counts.js';
+import type { Counter, CounterLabel, CountGap, CountSource, SourceReading } from './counts.js';
 import { LogCounter } from './log-counter.js';
 import type { SiteNames } from './site-names.js';
 
@@ -13,6 +16,8 @@ export interface DeclaredLog {
   /** The format in the notation of nginx. */
   readonly format: string;
   readonly sites: readonly SiteNames[];
+  /** True if the server collects lines in a buffer, so that the log of a quiet site may stay empty for hours. */
+  readonly isBuffered?: boolean;
 }
 
 const fileTimeoutMs = 20_000;
@@ -23,48 +28,107 @@ const readBytes = 1_024 * 1_024;
 /** V8 allocates a text below 128 KiB cheaply, among the young objects. */
 const pieceBytes = 96 * 1_024;
 const maxLineLength = 65_536;
+/** Two probes of each site fall into this many steps. */
+const silentSteps = 4;
 const systemFolder = '/var/log';
-export const flood: CountGap = { reason: 'limit', text: 'the log grows too fast, so only its latest lines are counted' };
+export const flood: CountGap = {
+  reason: 'limit',
+  text: 'the log grows too fast, so only its latest lines are counted',
+};
 
-export function filesSource(logs: readonly DeclaredLog[], planGap: CountGap | undefined, machine: Machine): CountSource {
+export function filesSource(
+  logs: readonly DeclaredLog[],
+  planGap: CountGap | undefined,
+  machine: Machine,
+): CountSource {
   const followers = logs.map((log) => new LogFollower(log, machine));
   return {
-    read: async () => {
-      const counters: Counter[] = [];
-      const gaps: CountGap[] = [];
+    read: async (isProbed = (): boolean => false) => {
+      const readings = new Map<LogFollower, SourceReading>();
       let leftBytes = maxLogBytes;
       for (const follower of followers) {
-        const reading = await follower.read(Math.max(minBytesPerLog, leftBytes));
+        readings.set(follower, await follower.read(Math.max(minBytesPerLog, leftBytes)));
         leftBytes -= follower.lastBytes;
-        counters.push(...reading.counters);
-        if (reading.gap !== undefined) gaps.push(reading.gap);
       }
-      return { counters, gap: gaps.find(({ isFault }) => isFault) ?? gaps[0] ?? planGap };
+      markUnwrittenLogs(followers, isProbed);
+      const counters: Counter[] = [];
+      const gaps: CountGap[] = [];
+      for (const [{ unwrittenGap }, reading] of readings) {
+        if (unwrittenGap === undefined) counters.push(...reading.counters);
+        const gap = reading.gap ?? unwrittenGap;
+        if (gap !== undefined) gaps.push(gap);
+      }
+      const fits = gaps.every((gap) => gap === flood) && followers.every(({ fitsLatestLine }) => fitsLatestLine);
+      return {
+        counters,
+        gap: gaps.find(({ isFault }) => isFault) ?? gaps[0] ?? planGap,
+        isConfirmed: fits && followers.some(({ lastBytes }) => lastBytes > 0),
+        isUndecided: followers.some(({ isUndecided }) => isUndecided),
+      };
     },
   };
+}
+
+/** A site may have a second log, as for its redirect to HTTPS, and its probes then need to show in only one log. */
+function markUnwrittenLogs(followers: readonly LogFollower[], isProbed: (label: CounterLabel) => boolean): void {
+  const silent = followers.filter(({ isSilent, unwrittenGap }) => isSilent && unwrittenGap === undefined);
+  if (silent.length === 0) return;
+  const loggedNames = new Set(followers.flatMap(({ isSilent, log }) => (isSilent ? [] : log.sites.flat())));
+  const lacksProbes = (hosts: SiteNames): boolean =>
+    !hosts.some((host) => loggedNames.has(host)) && isProbed({ hosts });
+  for (const follower of silent) if (follower.log.sites.some(lacksProbes)) follower.markUnwritten();
 }
 
 /** Follows one file through rotations. The lines that the old file got in its last seconds are lost. */
 class LogFollower {
   /** The number of bytes of the last read. */
   lastBytes = 0;
-  readonly #path: string;
+  /** Present from the moment at which the probes were missed until the log grows again. */
+  unwrittenGap: CountGap | undefined;
+  readonly log: DeclaredLog;
+  readonly #name: string;
   readonly #machine: Machine;
   readonly #counter: LogCounter;
   #position: { readonly inode: number; readonly offset: number } | undefined;
+  #emptySteps = 0;
+  #hasGrown = false;
 
-  constructor({ path, format, sites }: DeclaredLog, machine: Machine) {
-    this.#path = path;
+  constructor(log: DeclaredLog, machine: Machine) {
+    this.log = log;
+    this.#name = withoutAddresses(basename(log.path));
     this.#machine = machine;
-    this.#counter = new LogCounter(path, format, sites);
+    this.#counter = new LogCounter(log.path, log.format, log.sites);
+  }
+
+  get isSilent(): boolean {
+    return this.#emptySteps >= silentSteps;
+  }
+
+  get isUndecided(): boolean {
+    return !this.#hasGrown && !this.isSilent;
+  }
+
+  get fitsLatestLine(): boolean {
+    return this.#counter.fitsLatestLine;
+  }
+
+  /** A log that has never shown a probe may leave out the probed path on purpose, so its silence is no loss. */
+  markUnwritten(): void {
+    const isFault = this.#counter.hasReadProbe && this.log.isBuffered !== true;
+    this.unwrittenGap = {
+      reason: 'requests-uncounted',
+      text: `${this.#name} does not show Starling's probes`,
+      isFault,
+    };
   }
 
   async read(maxBytes: number): Promise<SourceReading> {
-    const name = withoutAddresses(basename(this.#path));
+    const name = this.#name;
     const isFirst = this.#position === undefined;
     this.lastBytes = 0;
     try {
       const isCut = await this.#readNewLines(maxBytes);
+      if (!isFirst) this.#noteGrowth(this.lastBytes > 0);
       const counters = this.#counter.take();
       if (this.#counter.hasUnknownFormat)
         return { counters: [], gap: { reason: 'log-format', text: `${name} has an unknown format`, isFault: true } };
@@ -73,8 +137,15 @@ class LogFollower {
       const { code } = error as NodeJS.ErrnoException;
       const words = { EACCES: 'is closed to the node', ELOOP: 'is a link', ENOENT: 'does not exist' };
       const text = `${name} ${(words as Record<string, string>)[code ?? ''] ?? `cannot be read: ${reasonOf(error)}`}`;
-      return { counters: [], gap: { reason: 'requests-unreadable', text, isFault: true } };
+      // A server creates the log of a new site only when it loads the site.
+      return { counters: [], gap: { reason: 'requests-unreadable', text, isFault: !isFirst || code !== 'ENOENT' } };
     }
+  }
+
+  #noteGrowth(hasGrown: boolean): void {
+    this.#hasGrown ||= hasGrown;
+    this.#emptySteps = hasGrown ? 0 : this.#emptySteps + 1;
+    if (hasGrown) this.unwrittenGap = undefined;
   }
 
   /** Returns true if lines were skipped. No link is followed, because the server's user may own the folder of the log. */
@@ -82,10 +153,10 @@ class LogFollower {
     const { host, root } = this.#machine;
     const known = this.#position;
     // Most logs of a server with many sites have no new line, and opening a file costs five calls.
-    const seen = known && (await host.statAsync(root + this.#path));
+    const seen = known && (await host.statAsync(root + this.log.path));
     if (seen !== undefined && seen.ino === known?.inode && seen.size === known.offset) return false;
-    const trustedFolder = this.#path.startsWith(`${systemFolder}/`) ? systemFolder : '/';
-    const file = await host.openFile(root + this.#path, root + trustedFolder);
+    const trustedFolder = this.log.path.startsWith(`${systemFolder}/`) ? systemFolder : '/';
+    const file = await host.openFile(root + this.log.path, root + trustedFolder);
     try {
       const status = await file.stat();
       if (!status.isFile()) throw new Error('it is no regular file');

@@ -159,3 +159,17 @@ x.a.test 10.0.0.1:80 : 10.0.0.3:80 502 : 200 504
 `);
   expect(counter.take()[0]).toMatchObject({ hosts: ['*.a.test'], counts: { requests: 3, failed: 2 } });
 });
+
+it('the empty log of a redirect is no gap while the other log of its site shows the probes', async () => {
+  const host = new MemoryHost();
+  const paths = [path, '/var/log/nginx/shop.log'];
+  for (const one of paths) host.files.set(one, '');
+  const logs = paths.map((one) => ({ path: one, format: commonFormat, sites: [['shop.example']] }));
+  const source = openSource({ type: 'files', logs }, { machine: host.open(), probes: {} } as never);
+  const gaps = [];
+  for (let step = 0; step < 10; step++) {
+    if (step < 6) host.files.set(path, lineOf(200, '127.0.0.1', 'Starling/0.7.0 (check)').repeat(step));
+    gaps.push((await source.read(() => true)).gap?.isFault);
+  }
+  expect(gaps).toEqual([...Array<undefined>(9).fill(undefined), true]);
+});

@@ -16,7 +16,7 @@ import { readBoolean, readRatio, setting, type ValidSettingValues } from '@starl
 import { noteBlindSpot } from '../../core/blind-spots.js';
 import { subjectId } from '../../core/causes/subject.js';
 import type { Feature, FeatureContext, RunningFeature } from '../../core/feature.js';
-import { currentViewOf } from '../../core/finder.js';
+import { currentViewOf, type FinderView } from '../../core/finder.js';
 import { checkSettings } from '../../core/policy/check-settings.js';
 import type { State } from '../../core/state.js';
 import { logSettings } from '../../platform/foreign-text/settings.js';
@@ -28,7 +28,12 @@ import {
   watchedParts,
 } from '../../platform/machine/settings.js';
 import { probeSettings } from '../../platform/probes/settings.js';
-import { placedCounters, type RequestCounts, requestCountsKind } from '../../records/request-counts.js';
+import {
+  type PlacedCounter,
+  placedCounters,
+  type RequestCounts,
+  requestCountsKind,
+} from '../../records/request-counts.js';
 import { entranceSettings } from '../checks/node.js';
 import { KnownSites } from './attribution.js';
 import { stepMs } from './counts.js';
@@ -43,6 +48,7 @@ import { RouterReaders } from './router-readers.js';
 import { requestsFile, type SavedCounter } from './saved-counters.js';
 import { addRequestMetrics, RequestSeries } from './series.js';
 import type { SourcePlan } from './sources.js';
+import { UncountedSites } from './uncounted-sites.js';
 import { derived } from '../../records/derived.js';
 
 const settings = {
@@ -81,6 +87,7 @@ const searchSteps = 4;
 const publicationMs = { trouble: stepMs, alarm: 60_000, watched: 60_000, usual: 600_000 } as const;
 /** After a fault below a site, the counts show for this time whether visitors are harmed. */
 const troubleMs = 5 * 60_000;
+const uncountedSubject = 'real requests of probed sites';
 const saveIntervalMs = 30 * 60_000;
 
 export const requestsFeature: Feature<typeof settings> = {
@@ -132,6 +139,7 @@ class Counting {
   readonly #finder: RouterFinder | null;
   readonly #saved: State<readonly SavedCounter[]>;
   readonly #readers: RouterReaders;
+  readonly #uncounted = new UncountedSites();
   #found: readonly Router[] = [];
   #stepCount = 0;
   #hasHadRouter = false;
@@ -163,28 +171,26 @@ class Counting {
     noteBlindSpot(context, 'real requests of some routers', gap?.text ?? null, gap?.reason);
     const routers = withNamedSources(this.#found, context.settings.requestsFrom ?? [], context);
     this.#hasHadRouter ||= routers.some(({ plan }) => plan.type !== 'none');
-    const readings = await this.#readers.read(routers);
-    if (this.counters.all.length === 0 && readings.every(({ counters }) => counters.length === 0))
+    let sitesAtStart: KnownSites | undefined;
+    const readings = await this.#readers.read(routers, (router, label) =>
+      (sitesAtStart ??= this.#knownSites(currentViewOf(network))).isProbed(router, label),
+    );
+    if (
+      this.counters.all.length === 0 &&
+      readings.every(({ gap, counters }) => gap !== undefined && counters.length === 0)
+    ) {
+      noteBlindSpot(context, uncountedSubject, null);
       return this.#readers.noteGaps(readings, false);
+    }
     const view = currentViewOf(network);
-    const sites = new KnownSites({
-      view,
-      scope: this.#scope,
-      checks: context.policy()?.checks ?? [],
-      failingChecks: context.past
-        .findings()
-        .flatMap((finding) =>
-          finding.cause === 'check-down' && finding.node === '' ? (factsOf(finding).check ?? []) : [],
-        ),
-      containers: machine.engine.containers,
-      watchesAllNamespaces: context.settings.workloadNamespaces === '*',
-    });
+    const sites = this.#knownSites(view);
+    const others = (): PlacedCounter[] => placedCounters(view).filter(({ node }) => node !== self.id);
     const nowMs = clock.now().wallMs;
     this.counters.step(readings, {
       nowMs,
       sites,
       criticalShare: context.settings.requestsCritical,
-      others: () => placedCounters(view).filter(({ node }) => node !== self.id),
+      others,
     });
     const { all, isOverfull } = this.counters;
     const isProbeFailing = all.some((counter) => counter.sites.some((site) => sites.isFailing(site)));
@@ -195,8 +201,27 @@ class Counting {
       isOverfull ? `a node keeps ${maxCounters} counters` : null,
       'limit',
     );
+    noteBlindSpot(context, uncountedSubject, this.#uncounted.step(readings, sites, all, others), 'requests-uncounted');
+    // A node that has never had a counter publishes and saves nothing.
+    if (all.length === 0 && this.#savedAtMs === undefined) return;
     this.series.update(all, nowMs);
     this.#publish(isProbeFailing);
+  }
+
+  #knownSites(view: FinderView): KnownSites {
+    const context = this.#context;
+    return new KnownSites({
+      view,
+      scope: this.#scope,
+      checks: context.policy()?.checks ?? [],
+      failingChecks: context.past
+        .findings()
+        .flatMap((finding) =>
+          finding.cause === 'check-down' && finding.node === '' ? (factsOf(finding).check ?? []) : [],
+        ),
+      containers: context.machine.engine.containers,
+      watchesAllNamespaces: context.settings.workloadNamespaces === '*',
+    });
   }
 
   #publish(isProbeFailing: boolean): void {

@@ -4,6 +4,7 @@ import { groupBy } from '@starling/contract';
 import { parseApache } from '../entrances/servers/apache.js';
 import { type ConfigurationFiles, type Directive, splitAddress } from '../entrances/servers/configuration.js';
 import { parseNginx } from '../entrances/servers/nginx.js';
+import type { DeclaredLog } from './log-files.js';
 import { commonFormat, fromApacheFormat } from './log-format.js';
 import type { SiteNames } from './site-names.js';
 import type { SourcePlan } from './sources.js';
@@ -11,7 +12,7 @@ import type { SourcePlan } from './sources.js';
 interface LoggedSite {
   readonly names: SiteNames;
   /** Undefined if the site has no log in a plain file. */
-  readonly log: { readonly path: string; readonly format: string } | undefined;
+  readonly log: Omit<DeclaredLog, 'sites'> | undefined;
 }
 
 const maxLogs = 1_000;
@@ -27,7 +28,7 @@ export function planOfNginx(mainFile: string, files: ConfigurationFiles): Source
   const sites = blocksOf(http, 'server').flatMap((server): LoggedSite | [] => {
     const logs = [argsOf(server, 'access_log'), argsOf(http, 'access_log')].find((list) => list.length > 0);
     // A log with a condition may lack the good answers or the bad answers.
-    const [path, formatName = 'combined'] =
+    const [path, formatName = 'combined', ...logOptions] =
       (logs ?? [[defaultLog]]).find(
         ([file = '', ...options]) =>
           !/^(?:off$|syslog:|\/dev\/)|\$/.test(file) && !options.some((option) => /^(?:if=|gzip)/.test(option)),
@@ -36,7 +37,8 @@ export function planOfNginx(mainFile: string, files: ConfigurationFiles): Source
     // A server that only redirects has no requests worth a gap.
     if (path === undefined && argsOf(server, 'return').length > 0) return [];
     const format = formats.get(formatName)?.join('').replaceAll('\\"', '"').replaceAll('\\t', '\t') ?? commonFormat;
-    return { names, log: path === undefined ? undefined : { path: posix.resolve(prefix, path), format } };
+    const isBuffered = logOptions.some((option) => option.startsWith('buffer='));
+    return { names, log: path === undefined ? undefined : { path: posix.resolve(prefix, path), format, isBuffered } };
   });
   return planOf(sites);
 }
@@ -76,6 +78,7 @@ function planOf(sites: readonly LoggedSite[]): SourcePlan {
     path: ofLog[0].path,
     format: ofLog[0].format,
     sites: ofLog.map(({ names }) => names),
+    ...(ofLog.some(({ isBuffered }) => isBuffered) && { isBuffered: true }),
   }));
   const loggedNames = new Set(logged.flatMap(({ names }) => names));
   // A nameless site without a log is a status page, or turns strangers away.

@@ -53,7 +53,7 @@ function pageSource(plan: PagePlan, probes: SourceTools['probes']): CountSource 
       const error = probes.readPage === undefined ? 'they cannot be requested' : await probes.readPage(request);
       const counters = error === null ? page.end() : null;
       hasWorked ||= counters !== null;
-      if (counters !== null) return { counters };
+      if (counters !== null) return { counters, isConfirmed: true };
       if (!hasWorked) paths = [...others, path];
       const text = `its metrics at port ${port}: ${error ?? 'the format is unknown'}`;
       const isRefused = error === refusedPage;
