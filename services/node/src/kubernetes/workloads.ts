@@ -23,6 +23,7 @@ import {
 import type { ApiServerError } from '../errors.js';
 import { type KubernetesClient, throwApiServerError } from './client.js';
 import { type Collection, watchCollection, type WatchOptions } from './collection.js';
+import { secondRunAfter } from './cron-schedule.js';
 import { declarationOfWorkload, declaredConfigMap, declaredIngress, declaredService } from './declarations.js';
 import { networkPolicyOf } from './network-policies.js';
 import { deploymentLabel, nameOf, podStateOf, replicaSetOf, startupOf, sumAmounts, workloadPodOf } from './pods.js';
@@ -194,10 +195,13 @@ export function watchWorkloads(
 }
 
 function cronJobOf({ metadata, spec, status = {} }: V1CronJob): ClusterCronJob {
+  const succeededAtMs = status.lastSuccessfulTime === undefined ? null : new Date(status.lastSuccessfulTime).getTime();
   return {
     name: nameOf(metadata),
     scheduledAtMs: new Date(status.lastScheduleTime ?? 0).getTime(),
-    succeededAtMs: status.lastSuccessfulTime === undefined ? null : new Date(status.lastSuccessfulTime).getTime(),
+    succeededAtMs,
+    secondDueAtMs:
+      succeededAtMs === null ? undefined : secondRunAfter(succeededAtMs, spec?.schedule ?? '', spec?.timeZone),
     activeJobs: (status.active ?? []).map(({ name = '' }) => name),
     isSuspended: spec?.suspend === true,
   };

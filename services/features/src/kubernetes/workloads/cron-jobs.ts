@@ -1,4 +1,7 @@
-/** Decides from its status whether a CronJob that used to succeed keeps failing. */
+/**
+ * Reports a CronJob that used to succeed, and has no success although two runs were due and have had their time. A run has had
+ * its time when it has ended, when its pod cannot start, or after some hours.
+ */
 import type { ClusterCronJob } from '../../platform/kubernetes/cluster.js';
 import type { Obstacle, WorkloadPod } from '../../platform/kubernetes/pods.js';
 import { fact, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
@@ -6,6 +9,10 @@ import { fact, type WorkloadReport } from '../../records/kubernetes/workloads-re
 export const maxReportedCronJobs = 10;
 /** A pod that lacks its image or its configuration waits for good, so its run counts as failed after this time. */
 const maxBlockedMs = 5 * 60_000;
+/** A run may take longer than its interval, and Kubernetes does not say how long earlier runs took. */
+const maxLateMs = 6 * 3_600_000;
+/** The reason in the report about a run that hangs. */
+export const unendingRun = 'a run does not end';
 const lastingObstacles: ReadonlySet<Obstacle | undefined> = new Set(['image', 'image-absent', 'configuration']);
 
 /** Returns the pods of Jobs that cannot start. A pod that only waits for a machine may be queued on purpose. */
@@ -19,6 +26,8 @@ export function findBlockedPods(pods: readonly WorkloadPod[], nowMs: number): Wo
 export class CronJobReporter {
   /** The running Jobs of each CronJob. Each Job has the latest scheduled time of the round that first saw the Job. */
   #activeJobs = new Map<string, ReadonlyMap<string, number>>();
+  /** Since when this node has seen each CronJob run without a success, although its second run was due. */
+  #lateSinceMs = new Map<string, number>();
 
   /**
    * The status names no failed run, so the report about a first failed run is the memory of the watchers. That report
@@ -27,12 +36,16 @@ export class CronJobReporter {
   report(
     cronJobs: readonly ClusterCronJob[],
     earlier: readonly WorkloadReport[],
+    nowMs: number,
     blockedPods: readonly WorkloadPod[] = [],
   ): WorkloadReport[] {
     const known = new Map(earlier.flatMap((report) => (report.state === 'run-failed' ? [[report.name, report]] : [])));
     const endedRuns = this.#followRuns(cronJobs);
+    const hanging = this.#findHanging(cronJobs, known, nowMs);
     const reports = cronJobs.flatMap(({ name, succeededAtMs, isSuspended, activeJobs }) => {
       if (succeededAtMs === null || isSuspended) return [];
+      const hang = hanging.get(name);
+      if (hang !== undefined) return hang;
       const first = known.get(name);
       const endedRunAtMs = endedRuns.get(name) ?? 0;
       const blocked = blockedPods.find(
@@ -50,6 +63,28 @@ export class CronJobReporter {
     return reports
       .sort((a, b) => Number(b.isOverdue) - Number(a.isOverdue) || (a.name < b.name ? -1 : 1))
       .slice(0, maxReportedCronJobs);
+  }
+
+  /** The time counts from this node's own observation, because a resumed CronJob at once starts a run that was due long ago. */
+  #findHanging(
+    cronJobs: readonly ClusterCronJob[],
+    known: ReadonlyMap<string, WorkloadReport>,
+    nowMs: number,
+  ): ReadonlyMap<string, WorkloadReport> {
+    const previous = this.#lateSinceMs;
+    const reports = new Map<string, WorkloadReport>();
+    this.#lateSinceMs = new Map();
+    for (const { name, secondDueAtMs = Number.POSITIVE_INFINITY, activeJobs, isSuspended } of cronJobs) {
+      if (isSuspended || activeJobs.length === 0 || nowMs < secondDueAtMs) continue;
+      const lateSinceMs = previous.get(name) ?? nowMs;
+      this.#lateSinceMs.set(name, lateSinceMs);
+      const report = known.get(name);
+      const isKnown = report?.reason.startsWith(unendingRun) === true;
+      // The report about runs that end with a failure keeps its words.
+      if (isKnown || (nowMs - lateSinceMs >= maxLateMs && report?.isOverdue !== true))
+        reports.set(name, { ...fact(name, 'run-failed', unendingRun, secondDueAtMs), isOverdue: true });
+    }
+    return reports;
   }
 
   /**

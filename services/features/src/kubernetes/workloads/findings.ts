@@ -13,6 +13,7 @@ import {
   type WorkloadReport,
 } from '../../records/kubernetes/workloads-record.js';
 import { callFindings, callGraph, notifiesAboutApplications } from './calls.js';
+import { unendingRun } from './cron-jobs.js';
 import { hasFailedAfterStart, hasOwnFault, reasons } from './obstacles.js';
 import { dnsCheck } from './services.js';
 import { quietIf } from '../../core/quiet.js';
@@ -59,17 +60,19 @@ function sinceOf({ sinceMs }: WorkloadReport, { asOf, isReached }: FinderView): 
 
 function cronJobFinding(report: WorkloadReport, cluster: ReportedCluster, view: FinderView): FindingDraft {
   const { name } = report;
+  const detail = report.reason.startsWith(unendingRun) ? unendingRun : '';
   return {
     subject: { type: 'network', nodes: [], name },
     about: subjectId('workload', '', name),
     cause: 'cronjob-failing',
     id: `cronjob-failing:${name}:${cluster.scope}`,
     severity: 'warning',
-    text: 'the CronJob used to succeed, and now keeps failing',
+    text: `the CronJob used to succeed, and now keeps failing${detail && `: ${detail}`}`,
     statement: {
       subject: `the CronJob ${name}`,
       present: 'keeps failing',
       past: 'kept failing',
+      ...(detail !== '' && { detail }),
       end: 'has succeeded again',
     },
     since: sinceOf(report, view),

@@ -182,7 +182,7 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
         .sort()
         .slice(0, workloadLimits.finishing)
         .map((name) => fact(name, 'finishes')),
-      ...this.#cronJobs.report(cronJobs, [...agreed, ...previous], findBlockedPods(snapshot.pods ?? [], nowMs)),
+      ...this.#cronJobs.report(cronJobs, [...agreed, ...previous], nowMs, findBlockedPods(snapshot.pods ?? [], nowMs)),
       ...services.urgent,
       ...changes.urgent,
       ...listed.slice(0, workloadLimits.detailed).flatMap(({ name }) => detailsOf(histories.get(name))),

@@ -176,7 +176,20 @@ it.each([
     [{ name, owner: null, obstacle, createdAtMs: 1_000 } as never],
     1_000 + 60_000 * minutes,
   );
-  expect(new CronJobReporter().report([cronJob], [], blocked).some(({ isOverdue }) => isOverdue)).toBe(isReported);
+  expect(new CronJobReporter().report([cronJob], [], 0, blocked).some(({ isOverdue }) => isOverdue)).toBe(isReported);
+});
+
+it('a daily CronJob whose run hangs is reported six hours after its second run was due, also by the next watcher', () => {
+  const hourMs = 3_600_000;
+  const cronJob = { name: 'a/b', scheduledAtMs: 24 * hourMs, activeJobs: ['b-1'], isSuspended: false };
+  const hanging = { ...cronJob, succeededAtMs: 1, secondDueAtMs: 48 * hourMs };
+  const reporter = new CronJobReporter();
+  const reports = [24, 47, 48, 53, 54].map((hour) => reporter.report([hanging], [], hour * hourMs));
+  expect(reports).toMatchObject([[], [], [], [], [{ isOverdue: true, reason: 'a run does not end' }]]);
+  const earlier = reports.flat();
+  expect(new CronJobReporter().report([hanging], earlier, 55 * hourMs)).toEqual(earlier);
+  const recovered = { ...cronJob, succeededAtMs: 56 * hourMs, secondDueAtMs: 96 * hourMs };
+  expect(reporter.report([recovered], earlier, 56 * hourMs)).toEqual([]);
 });
 
 /** A run begins each minute. `+` succeeds, `-` fails, and `.` never ends. */
@@ -192,7 +205,11 @@ function isCronJobReported(runs: string, runSeconds: number): boolean {
     if (jobs.some(({ run, end }) => run === '+' && end === now)) succeededAtMs = 1_000 * now;
     const activeJobs = jobs.flatMap(({ start, end }) => (start <= now && now < end ? `b-${start}` : []));
     const scheduledAtMs = 60_000 * Math.floor(now / 60);
-    reports = reporter.report([{ name: 'a/b', scheduledAtMs, succeededAtMs, activeJobs, isSuspended: false }], reports);
+    reports = reporter.report(
+      [{ name: 'a/b', scheduledAtMs, succeededAtMs, activeJobs, isSuspended: false }],
+      reports,
+      1_000 * now,
+    );
   }
   return reports.some(({ isOverdue }) => isOverdue);
 }

@@ -130,6 +130,8 @@ export interface ClusterCronJob {
   readonly scheduledAtMs: number;
   /** When a run last succeeded, Unix time; null if no run has. */
   readonly succeededAtMs: number | null;
+  /** When the second run after that success is due, Unix time; undefined if the schedule is not understood. */
+  readonly secondDueAtMs?: number | undefined;
   /** The names of the Jobs that are running. */
   readonly activeJobs: readonly string[];
   readonly isSuspended: boolean;

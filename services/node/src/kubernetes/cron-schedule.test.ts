@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest';
+import { secondRunAfter } from './cron-schedule.js';
+
+it.each([
+  ['0 3 * * 1-5', undefined, '2027-01-05T03:00:00.000Z'],
+  ['0 3 ? * *', 'Europe/Berlin', '2027-01-03T02:00:00.000Z'],
+  ['@hourly', undefined, '2027-01-01T14:00:00.000Z'],
+  ['@every 5m', undefined, undefined],
+  ['0 3 * * *', 'Nowhere/Land', undefined],
+])('after a Friday noon, the second run of "%s" in the zone %s is due at %s', (schedule, zone, due) => {
+  const dueMs = secondRunAfter(Date.parse('2027-01-01T12:00:10Z'), schedule, zone);
+  expect(dueMs && new Date(dueMs).toISOString()).toBe(due);
+});
