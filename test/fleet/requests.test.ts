@@ -63,7 +63,11 @@ it('an edit that nginx has not loaded changes nothing, and a log that nginx has 
     server = countRequests(machine, 'nginx', { 'shop.example': { perSecond: 1 } });
   };
   const machines = [{ name: 'web-1', isSender: true, services: [nginx], prepare }];
-  const fleet = await Fleet.start({ machines, settings: { STARLING_ENTRANCES: 'notify', STARLING_LOGS: 'true' }, warmUp: '3m' });
+  const fleet = await Fleet.start({
+    machines,
+    settings: { STARLING_ENTRANCES: 'notify', STARLING_LOGS: 'true' },
+    warmUp: '3m',
+  });
   const { files, node } = fleet.machine('web-1');
   const configuration = files.read('/etc/nginx/nginx.conf');
   files.write('/etc/nginx/nginx.conf', configuration.replace('access.log', 'news.log'));
@@ -74,7 +78,11 @@ it('an edit that nginx has not loaded changes nothing, and a log that nginx has 
   const log = server.accessLog;
   server.accessLog = `${log}.1`;
   files.write(server.accessLog, '');
-  await expectTexts(fleet, '9m', /^Warning: Starling has a new blind spot.*access\.log does not show Starling's probes/s);
+  await expectTexts(
+    fleet,
+    '9m',
+    /^Warning: Starling has a new blind spot.*access\.log does not show Starling's probes/s,
+  );
   expect((await fleet.api('getCheck', { params: { id: 'shop.example' } })).check.requests).toBeUndefined();
   node.restart();
   await expectTexts(fleet, '3m');
@@ -117,7 +125,7 @@ it('a router without counts is listed with its remedy, and fails nothing', async
   expect(fleet.takeTexts()).toEqual([]);
 });
 
-it('behind an IngressRoute, a release that breaks one path is one message with its change, and counts outrank a refusal', async () => {
+it('behind an IngressRoute, a release that breaks one path is one message with its way back, and counts outrank a refusal', async () => {
   const settings = { STARLING_ENTRANCES: 'notify' };
   const site = { service: 'shop/web', isIngressRoute: true };
   const cluster = await MadeUpCluster.start({ settings, warmUp: '10s' }, (prepared) => {
@@ -136,9 +144,13 @@ it('behind an IngressRoute, a release that breaks one path is one message with i
   ingress.sites.set('shop.example', site);
   await fleet.run('1m');
 
-  cluster.edit('shop/web', { manager: 'helm', image: 'shop:2' });
+  cluster.edit('shop/web', { manager: 'kubectl-set', image: 'shop:2' });
   shop.brokenShare = 0.15;
-  await expectTexts(fleet, '4m', /^Warning: requests to shop\.example are failing[^]*Changed .*before.*shop\/web/);
+  await expectTexts(
+    fleet,
+    '4m',
+    /^Warning: requests to shop\.example are failing[^]*Changed .*before.*shop\/web[^]*\nWay back: kubectl -n shop rollout undo deployment\/web --to-revision 1\b/,
+  );
   expect(fleet.findings().find(({ cause }) => cause === 'requests-failing')?.subject.nodes).toHaveLength(2);
   expect(counts.foreignRequests).toBe(0);
   shop.brokenShare = 0;

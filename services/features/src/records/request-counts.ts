@@ -56,6 +56,9 @@ export interface CountedRequests {
   /** The usual share of each kind of bad answer. */
   readonly usual: Readonly<Record<Sign, number>>;
   readonly alarm: Alarm | null;
+  /** The latest span of Unix time before an alarm in which visitors got their usual answers. Releases up to 0.7.0 lack it. */
+  readonly servedSinceMs?: number;
+  readonly servedUntilMs?: number;
 }
 
 export interface RequestCounts {
@@ -82,7 +85,7 @@ const alarmField = field.object<Alarm>({
   requests: field.integer(),
   bad: field.integer(),
 });
-const counterField = field.object<CountedRequests>({
+const counterField = field.object<Omit<CountedRequests, 'servedSinceMs' | 'servedUntilMs'>>({
   name: nameField,
   sites: field.list(nameField, maxListedEntrances),
   unit: field.text(140),
@@ -101,6 +104,15 @@ const counterField = field.object<CountedRequests>({
     ([alarm]) => alarm ?? null,
   ),
 });
+
+const countersField = field.extendedList<CountedRequests, 'servedSinceMs' | 'servedUntilMs'>(
+  counterField,
+  maxListedCounters,
+  {
+    servedSinceMs: [field.time, 0],
+    servedUntilMs: [field.time, 0],
+  },
+);
 
 export const requestCountsKind: RecordKind<RequestCounts> = {
   name: 'request-counts',
@@ -133,7 +145,7 @@ export const requestCountsKind: RecordKind<RequestCounts> = {
       ],
     },
   ],
-  ...codecOf(field.object<RequestCounts>({ atMs: field.time, counters: field.list(counterField, maxListedCounters) })),
+  ...codecOf(field.object<RequestCounts>({ atMs: field.time, counters: countersField })),
   maxBytes: 12_000,
 };
 

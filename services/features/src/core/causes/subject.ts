@@ -96,6 +96,8 @@ export interface PassSeries {
   readonly lastMs: number;
   /** Every span of this length within the series holds a whole probe. Infinite if that length is unknown. */
   readonly maxPauseMs: number;
+  /** True if the passes are the usual answers to real requests instead of probes. */
+  readonly isOfRequests?: boolean;
 }
 
 /** What one feature knows about the graph at one moment. */

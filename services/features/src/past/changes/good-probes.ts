@@ -30,6 +30,11 @@ export class GoodProbes {
     return timesMs.length === 0 ? undefined : Math.min(...timesMs);
   }
 
+  /** True if only the counts of real requests show when the sites have worked. */
+  get areOfRequests(): boolean {
+    return this.#sites.flat().every(({ isOfRequests }) => isOfRequests);
+  }
+
   /** Returns true if a probe of every failing site has passed between two Unix times. */
   passedBetween(sinceMs: number, untilMs: number): boolean {
     const fromMs = sinceMs + marginMs;

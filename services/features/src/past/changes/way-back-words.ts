@@ -23,21 +23,22 @@ export function historyOf(
   text: string,
   command: ShellText | undefined,
   changes: readonly PlacedChange[],
-  { lastMs }: GoodProbes,
+  probes: GoodProbes,
   remark = '',
 ): WayBack | undefined {
-  const wayBack = returnOf(text, command, [describeLastGoodProbe(lastMs, changes), remark]);
+  const wayBack = returnOf(text, command, [describeLastGoodProbe(probes, changes), remark]);
   return wayBack && { ...wayBack, isHistory: true };
 }
 
 /** A history lists a bad release from the start of its rollout, although the earlier release may still have answered probes. */
-function describeLastGoodProbe(lastMs: number | undefined, changes: readonly PlacedChange[]): string {
+function describeLastGoodProbe({ lastMs, areOfRequests }: GoodProbes, changes: readonly PlacedChange[]): string {
   if (lastMs === undefined) return 'No probe shows which state worked.';
   const running = changes.find(
     ({ atMs, endMs = atMs }) => atMs - toleranceMs <= lastMs && lastMs <= endMs + toleranceMs,
   );
   const during = running === undefined ? '' : `, during the change of ${timeOf(running.atMs)}`;
-  return `The last good probe was at ${timeOf(lastMs)}${during}.`;
+  const what = areOfRequests ? 'Requests last got their usual answers' : 'The last good probe was';
+  return `${what} at ${timeOf(lastMs)}${during}.`;
 }
 
 function timeOf(unixMs: number): string {

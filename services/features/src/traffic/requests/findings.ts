@@ -16,6 +16,7 @@ import {
   signs,
   sumOf,
 } from '../../records/request-counts.js';
+import { passesOfCounter } from './served-span.js';
 
 type Alarmed = PlacedCounter & { readonly alarm: Alarm };
 type Group = readonly [Alarmed, ...Alarmed[]];
@@ -134,6 +135,10 @@ function isOnlyShown(group: Group, view: FinderView): boolean {
 export function requestGraph(view: FinderView): GraphPart {
   let groups: ReadonlyMap<string, Group> | undefined;
   let failingSites: ReadonlySet<string> | undefined;
+  const isProbeFailing = (site: string): boolean =>
+    (failingSites ??= new Set(
+      agreedEntrances(view).shown.flatMap((one) => ([...one.probers.values()].some(isFailing) ? one.name : [])),
+    )).has(site);
   return {
     needsOf: ({ type, name }): Need[] => {
       if (type !== 'check' || !name.startsWith(subjectPrefix)) return [];
@@ -143,13 +148,18 @@ export function requestGraph(view: FinderView): GraphPart {
       const routers = group.flatMap(({ node, unit }) => (unit === '' ? [] : subjectId('unit', node, unit)));
       return (ofSites.length > 0 ? ofSites : [...new Set(routers)]).map((subject) => ({ subject }));
     },
+    passesOf: ({ type, node, name }) =>
+      type !== 'check'
+        ? []
+        : [...(groups ??= alarmGroups(view)).values()]
+            .filter((group) => subjectOf(group, view) === subjectId(type, node, name))
+            // A failing probe knows the last good state more exactly.
+            .filter((group) => !sitesOf(group).some(isProbeFailing))
+            .flatMap((group) => group.flatMap((counter) => passesOfCounter(counter, view))),
     servedAtMs: ({ type, node, name }) => {
       if (type !== 'check') return undefined;
-      failingSites ??= new Set(
-        agreedEntrances(view).shown.flatMap((one) => ([...one.probers.values()].some(isFailing) ? one.name : [])),
-      );
       const counters = (countersBySite(view).get(name) ?? []).filter((one) => node === '' || one.node === node);
-      if (failingSites.has(name) || counters.some(({ state }) => state === 'doubtful')) return Number.NEGATIVE_INFINITY;
+      if (isProbeFailing(name) || counters.some(({ state }) => state === 'doubtful')) return Number.NEGATIVE_INFINITY;
       const timesMs = counters.flatMap(({ state, atMs }) => (state === 'usual' ? atMs : []));
       return timesMs.length === 0 ? undefined : Math.max(...timesMs);
     },

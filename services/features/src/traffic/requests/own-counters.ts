@@ -11,8 +11,9 @@ import { CounterJudge } from './counter-judge.js';
 import { addCounts, type Counter, noCounts, stepMs } from './counts.js';
 import type { Router } from './router.js';
 import type { SavedCounter } from './saved-counters.js';
+import { nextServedSpan, type ServedSpan } from './served-span.js';
 
-export interface OwnCounter extends Attribution {
+export interface OwnCounter extends Attribution, ServedSpan {
   readonly unit: string;
   readonly slowAfterMs: number;
   readonly judge: CounterJudge;
@@ -78,7 +79,6 @@ export class OwnCounters {
       }
       const judge = known?.judge ?? newJudge(router.isPod ? othersOf(attribution.name) : []);
       const { name, sites } = known !== undefined && keepsSites(known, attribution, step.sites) ? known : attribution;
-      this.#counters.set(key, { ...attribution, name, sites, unit: router.unit, slowAfterMs: counter.slowAfterMs, judge });
       judge.step({
         counts: ofKey.reduce((sum, one) => addCounts(sum, one.counter.counts), noCounts()),
         seconds,
@@ -87,6 +87,16 @@ export class OwnCounters {
         isClosed: isClosed({ ...attribution, sites }, step.sites),
         isUnproven: sites.length > 0 && sites.every((site) => step.sites.isUnproven(site)),
         criticalShare: step.criticalShare,
+      });
+      const served = nextServedSpan(known ?? {}, judge.describe(step.nowMs).state, step.nowMs);
+      this.#counters.set(key, {
+        ...attribution,
+        ...served,
+        name,
+        sites,
+        unit: router.unit,
+        slowAfterMs: counter.slowAfterMs,
+        judge,
       });
     }
     for (const [key, counter] of this.#counters)
@@ -98,10 +108,11 @@ export class OwnCounters {
 
   /** Lists the alarms first, then the alarms that have just ended, and then the busiest counters that have a site. */
   describe(nowMs: number): RequestCounts {
-    const ranked = this.all.flatMap(({ judge, ...counter }) => {
+    const ranked = this.all.flatMap(({ judge, servedSinceMs = 0, servedUntilMs = 0, ...counter }) => {
       const rank = judge.alarm !== null ? 0 : judge.hasJustEnded(nowMs) ? 1 : 2;
       if (rank === 2 && (counter.sites.length === 0 || nowMs - judge.countedAtMs > unmeasuredAfterMs)) return [];
-      return { rank, counter: { ...counter, ...judge.describe(nowMs) } satisfies CountedRequests };
+      const served = rank === 0 && servedSinceMs > 0 && { servedSinceMs, servedUntilMs };
+      return { rank, counter: { ...counter, ...served, ...judge.describe(nowMs) } satisfies CountedRequests };
     });
     // An alarm that left a full list would seem to have ended, so the oldest alarms keep their places.
     const orderOf = ({ alarm, requests }: CountedRequests): number => alarm?.sinceMs ?? -requests;

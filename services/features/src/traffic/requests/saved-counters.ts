@@ -2,8 +2,9 @@
 import { type StateDeclaration, stored } from '../../core/state.js';
 import type { Attribution } from './attribution.js';
 import type { JudgeMemory } from './counter-judge.js';
+import type { ServedSpan } from './served-span.js';
 
-export interface SavedCounter extends Attribution {
+export interface SavedCounter extends Attribution, ServedSpan {
   readonly key: string;
   readonly unit: string;
   readonly slowAfterMs: number;
@@ -25,21 +26,24 @@ export const requestsFile: StateDeclaration<readonly SavedCounter[]> = {
   maxBytes: 8 * 1_024 * 1_024,
   content: 'usual answers of the sites of this machine',
   schema: stored.list(
-    stored.object({
-      key: stored.text,
-      name: stored.text,
-      sites: stored.list(stored.text),
-      unit: stored.text,
-      slowAfterMs: stored.number,
-      memory: stored.object({
-        failed: evidence,
-        left: evidence,
-        slow: evidence,
-        hasLearned: stored.boolean,
-        isCritical: stored.boolean,
-        goodRate: stored.number,
-        countedAtMs: stored.time,
-      }),
-    }),
+    stored.object(
+      {
+        key: stored.text,
+        name: stored.text,
+        sites: stored.list(stored.text),
+        unit: stored.text,
+        slowAfterMs: stored.number,
+        memory: stored.object({
+          failed: evidence,
+          left: evidence,
+          slow: evidence,
+          hasLearned: stored.boolean,
+          isCritical: stored.boolean,
+          goodRate: stored.number,
+          countedAtMs: stored.time,
+        }),
+      },
+      { isOfRouter: stored.boolean, servedSinceMs: stored.time, servedUntilMs: stored.time },
+    ),
   ),
 };

@@ -1,0 +1,42 @@
+/**
+ * Remembers the latest time in which the visitors of a counter got their usual answers. The probe of a site with one broken
+ * path never fails, so only this time tells which release worked (past/changes/good-probes.ts).
+ */
+import type { PassSeries } from '../../core/causes/subject.js';
+import type { FinderView } from '../../core/finder.js';
+import type { CountedRequests, PlacedCounter } from '../../records/request-counts.js';
+import { stepMs } from './counts.js';
+
+export type ServedSpan = Pick<CountedRequests, 'servedSinceMs' | 'servedUntilMs'>;
+
+/** The state `usual` describes the last two steps, so a span may skip one step. */
+const coveredMs = 2 * stepMs;
+
+/** Returns the span after a step that has left the counter in the given state. */
+export function nextServedSpan(
+  { servedSinceMs = 0, servedUntilMs = 0 }: ServedSpan,
+  state: CountedRequests['state'],
+  nowMs: number,
+): ServedSpan {
+  if (state !== 'usual') return { servedSinceMs, servedUntilMs };
+  const isUnbroken = nowMs - servedUntilMs < coveredMs + stepMs / 2;
+  return {
+    servedSinceMs: isUnbroken ? servedSinceMs : Math.round(nowMs - coveredMs),
+    servedUntilMs: Math.round(nowMs),
+  };
+}
+
+/** The first bad answers raise no doubt yet, so the series ends before the step with which the alarm begins. */
+export function passesOfCounter(counter: PlacedCounter, { localTime }: FinderView): PassSeries[] {
+  const { node, alarm, servedSinceMs = 0, servedUntilMs = 0 } = counter;
+  const lastMs = Math.min(servedUntilMs, (alarm?.sinceMs ?? 0) - stepMs);
+  if (servedSinceMs === 0 || lastMs <= servedSinceMs) return [];
+  return [
+    {
+      firstMs: localTime(node, servedSinceMs),
+      lastMs: localTime(node, lastMs),
+      maxPauseMs: coveredMs,
+      isOfRequests: true,
+    },
+  ];
+}
