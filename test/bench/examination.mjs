@@ -53,7 +53,12 @@ async function examine(root, pods, samples) {
   const edges = machine.namespaces.ofPods().map(({ owner }) => ({ owner, ports: [5_432], uses: [] }));
   const sampler = new Sampler({ self: { id: 'self' }, machine, network: { record: () => edges } }, false);
   const units = new Set(edges.slice(0, reportLimits.services).map(({ owner }) => workloadUnitOf(owner)));
-  const context = { isExamined: (unit) => units.has(unit), isKnownEdge: () => false, isMember: () => true };
+  const context = {
+    isExamined: (unit) => units.has(unit),
+    symptomAtMsOf: () => null,
+    isKnownEdge: () => false,
+    isMember: () => true,
+  };
   for (let minute = -20; minute < 0; minute++)
     await sampler.sampleNamespaces({ ...context, isExamined: () => false, nowMs: 60_000 * minute, isRegular: true });
   let cpuMs = 0;

@@ -58,7 +58,13 @@ for (let nowMs = 0; nowMs < symptomAtMs + samples * intervalMs; nowMs += interva
   await logs.mark('app.service', '/none', nowMs);
   if (nowMs < symptomAtMs) continue;
   const connections = await readConnections(machine, listeners);
-  waits.update(connections, { nowMs, isRegular: true, isExamined: () => true, isKnownEdge: () => true });
+  waits.update(connections, {
+    nowMs,
+    isRegular: true,
+    isExamined: () => true,
+    symptomAtMsOf: () => null,
+    isKnownEdge: () => true,
+  });
   const errors = await logs.newErrors('app.service', symptomAtMs, nowMs);
   if (!errors.ok || connections.length === 0) throw new Error('The sample has read nothing.');
   usedMs += cpuMs() - beforeMs;

@@ -17,7 +17,7 @@ export type Sign = (typeof signs)[number];
 
 /**
  * - `missing`: the router has given no counts for two minutes.
- * - `learning`: the first requests only teach what is usual.
+ * - `learning`: what is usual is not known yet. Only a plainly bad share opens an alarm.
  * - `calm`: there is no sign of a fault, but the requests are too few or too different to prove that visitors are served.
  * - `usual`: visitors get good answers as before.
  * - `doubtful`: bad answers have become more frequent.

@@ -9,6 +9,7 @@
  *     scheduler.after(attempts.takeExtraAttempt(clock.now()) ? raisedIntervalMs : intervalMs, probe);
  */
 import type { Now } from '@starling/gossip';
+import { acceptedAfterMs, provisionalMs } from '../../platform/learning.js';
 import { medianOf } from '../../platform/statistics.js';
 import { goodQuality, type Quality } from './quality.js';
 
@@ -183,6 +184,8 @@ function countRuns(window: readonly boolean[]): number {
 /** By default an attempt is slow if it takes `slowFactor` times as long as usual, plus a time that a person notices. */
 const slowFactor = 5;
 const noticeableMs = 250;
+/** While the usual duration is unknown, an attempt is slow from this duration on. */
+const plainlySlowMs = 3_000;
 const medianAttempts = 9;
 const minSlowMs = 180_000;
 /** The usual duration at most doubles or halves in these times, so that it does not follow a fault upwards. */
@@ -192,7 +195,7 @@ function defaultSlowMsFor(usualMs: number): number {
   return slowFactor * usualMs + noticeableMs;
 }
 
-/** Compares the median duration of the latest passing attempts with the usual duration. */
+/** Compares the median duration of the latest passing attempts with the usual duration (platform/learning.ts). */
 class Durations {
   /** True while the latest attempt contradicts the vote, or the vote is only a suspicion. */
   isUndecided = false;
@@ -201,6 +204,8 @@ class Durations {
   #latest: number[] = [];
   #previous: Now | null = null;
   #slowStart: Now | null = null;
+  /** Until this time on the monotonic clock, the usual duration rests on the first attempts alone. */
+  #provisionalUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor({ usualMs, slow }: Quality) {
     this.#usualMs = usualMs;
@@ -224,19 +229,30 @@ class Durations {
     this.#latest = [...this.#latest, durationMs].slice(-medianAttempts);
     const typicalMs = Math.max(1, median(this.#latest));
     const hasMedian = this.#latest.length > medianAttempts / 2;
-    if (this.#usualMs === 0 && hasMedian) this.#usualMs = typicalMs;
-    const learnedLimitMs = this.#usualMs === 0 ? Number.POSITIVE_INFINITY : slowMsFor(this.#usualMs);
-    // A slow service must fall clearly below the limit to recover, so that its verdict does not flap.
-    const limitMs = (fixedLimitMs ?? learnedLimitMs) * (this.#slow?.isConfirmed === true ? 0.75 : 1);
+    const limitMs = this.#limitMs(fixedLimitMs, slowMsFor);
     if (hasMedian && typicalMs >= limitMs) {
       this.#continueSlowness(typicalMs, now, slowForMs);
     } else if (hasMedian) {
       this.#endSlowness();
-      const lowestMs = this.#usualMs / 2 ** (elapsedMs / adaptation.halvingMs);
-      const highestMs = this.#usualMs * 2 ** (elapsedMs / adaptation.doublingMs);
-      this.#usualMs = Math.min(highestMs, Math.max(lowestMs, typicalMs));
+      this.#learn(typicalMs, slowMsFor(typicalMs), elapsedMs, now);
     }
     this.isUndecided = this.#slow?.isConfirmed === false || durationMs >= limitMs !== (this.#slow !== null);
+  }
+
+  #limitMs(fixedLimitMs: number | null | undefined, slowMsFor: (usualMs: number) => number): number {
+    const learnedLimitMs = this.#usualMs === 0 ? plainlySlowMs : slowMsFor(this.#usualMs);
+    // A slow service must fall clearly below the limit to recover, so that its verdict does not flap.
+    return (fixedLimitMs ?? learnedLimitMs) * (this.#slow?.isConfirmed === true ? 0.75 : 1);
+  }
+
+  /** @param slowMs the duration that would be slow if `typicalMs` were the usual duration */
+  #learn(typicalMs: number, slowMs: number, elapsedMs: number, { monotonicMs }: Now): void {
+    if (this.#usualMs === 0) this.#provisionalUntilMs = monotonicMs + provisionalMs;
+    const hasLearnedFault = monotonicMs < this.#provisionalUntilMs && this.#usualMs >= slowMs;
+    if (this.#usualMs === 0 || hasLearnedFault) this.#usualMs = typicalMs;
+    const lowestMs = this.#usualMs / 2 ** (elapsedMs / adaptation.halvingMs);
+    const highestMs = this.#usualMs * 2 ** (elapsedMs / adaptation.doublingMs);
+    this.#usualMs = Math.min(highestMs, Math.max(lowestMs, typicalMs));
   }
 
   #continueSlowness(typicalMs: number, now: Now, slowForMs: number): void {
@@ -245,7 +261,7 @@ class Durations {
     const hasLasted = now.monotonicMs - this.#slowStart.monotonicMs >= slowForMs;
     this.#slow = { isConfirmed: this.#slow?.isConfirmed === true || hasLasted, sinceMs, typicalMs };
     // After a day, the new duration is the usual one.
-    if (now.wallMs - sinceMs > dayMs) this.#usualMs = typicalMs;
+    if (now.wallMs - sinceMs > acceptedAfterMs) this.#usualMs = typicalMs;
   }
 
   #endSlowness(): void {

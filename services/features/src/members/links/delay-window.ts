@@ -2,11 +2,10 @@
  * Detects a rise in one link's round-trip time. The shortest round trip in a time window is used, because busy
  * processes can only make a round trip longer.
  */
+import { acceptedAfterMs } from '../../platform/learning.js';
 import type { LinkFault } from './record.js';
 
 const hourMs = 3_600_000;
-/** If a link stays slow for this long, its longer round trip is accepted as the new normal. */
-const acceptAfterMs = 24 * hourMs;
 /** A new link is measured more often until it has this many samples, in order to learn its usual round-trip time. */
 const firstSamples = 8;
 const minLongSamples = 5;
@@ -65,7 +64,7 @@ export class DelayWindow {
     if (ms === null) return;
     this.#samples.push({ ms, atMs: nowMs });
     this.#count += 1;
-    if (nowMs - (this.#long?.sinceMs ?? nowMs) >= acceptAfterMs) this.#shortestMs = { current: ms, previous: ms };
+    if (nowMs - (this.#long?.sinceMs ?? nowMs) >= acceptedAfterMs) this.#shortestMs = { current: ms, previous: ms };
     if (thresholdMs === null || !this.#isLong(ms, thresholdMs)) return this.#onUsual(ms, nowMs);
     this.#long ??= { sinceMs: nowMs, samples: 0 };
     this.#long.samples += 1;

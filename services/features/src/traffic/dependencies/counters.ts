@@ -2,6 +2,7 @@
  * Watches the kernel's counters of failed connections. They cost far less to read than the table of sockets, and a refused
  * connection leaves no other evidence. The counters cover the whole machine, so only a rise above their usual rate counts.
  */
+import { provisionalMs } from '../../platform/learning.js';
 import { ownNamespace } from '../../platform/machine/connections.js';
 import type { Machine } from '../../platform/machine/machine.js';
 import { parseTcpCounters } from '../../platform/machine/proc.js';
@@ -11,12 +12,17 @@ const windowMs = 60_000;
 /** The usual rate is an average over about this time. */
 const usualOverMs = 30 * 60_000;
 const minSurge = 2;
+/** A provisional rate is learned anew once the events have been far rarer for this time (platform/learning.ts). */
+const recoveryMs = 3 * windowMs;
 
 /** Notices when events, such as refused connections, become more than twice as frequent as usual. */
 export class Surge {
   #recent: { readonly atMs: number; readonly count: number }[] = [];
   #usualPerWindow = 0;
   #observedMs = 0;
+  #startedAtMs: number | null = null;
+  /** When the events became far rarer than usual; null while they are not. */
+  #rareSinceMs: number | null = null;
   /** When the present surge began; null while the rate is usual. */
   sinceMs: number | null = null;
 
@@ -35,10 +41,20 @@ export class Surge {
     this.recentCount = total;
     const isSurging = total >= minSurge + 2 * this.#usualPerWindow;
     this.sinceMs = isSurging ? (this.sinceMs ?? nowMs) : null;
+    this.#forgetEarlyFault(total, nowMs);
     // The first minutes of a surge do not count as usual either, because a fault needs that time to be confirmed.
     if (isHeld || (this.sinceMs !== null && nowMs - this.sinceMs < 3 * windowMs)) return;
     this.#observedMs = Math.min(usualOverMs, this.#observedMs + elapsedMs);
     this.#usualPerWindow += ((total - this.#usualPerWindow) * elapsedMs) / Math.max(windowMs, this.#observedMs);
+  }
+
+  #forgetEarlyFault(total: number, nowMs: number): void {
+    this.#startedAtMs ??= nowMs;
+    const isRare = nowMs - this.#startedAtMs < provisionalMs && 4 * total + minSurge <= this.#usualPerWindow;
+    this.#rareSinceMs = isRare ? (this.#rareSinceMs ?? nowMs) : null;
+    if (nowMs - (this.#rareSinceMs ?? nowMs) < recoveryMs) return;
+    this.#usualPerWindow = total;
+    this.#observedMs = recoveryMs;
   }
 }
 

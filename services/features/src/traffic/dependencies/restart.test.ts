@@ -8,8 +8,8 @@ const dbAddress = '192.0.2.2';
 
 describe('after a restart of the node, a stalled port', () => {
   it.each([
-    ['is listed as unanswered again after 2 minutes if a member uses the port', outgoing(2, dbAddress, 6_379), 120],
-    ['is listed as unanswered only after 4 minutes if no member uses the port', [], 240],
+    ['is listed as unanswered again after a minute if a member uses the port', outgoing(2, dbAddress, 6_379), 60],
+    ['is listed as unanswered only after 3 minutes if no member uses the port', [], 180],
   ])('%s', async (_title, ofApp, expectedSeconds) => {
     const town = new Town();
     const app = await town.add('app', ofApp);

@@ -19,6 +19,7 @@ const hostPace: Pace = { countersMs: tickMs, calmPauseMs: () => 0, extraScans: 8
 const maxUnitStartMs = 3 * 60_000;
 /** However many findings await their cause, they start at most one scan of the listeners in this time. */
 const searchGapMs = 10_000;
+const firstListenersMs = 2_000;
 const namesRenewalMs = 15 * 60_000;
 const networkType = /^(?:nfs4?|cifs|smb3)$/;
 
@@ -54,6 +55,8 @@ export class Watcher {
       () => (ends.hasFailingClients ? tickMs : scanIntervalMs),
       () => this.#scanListeners(),
     );
+    // The examination learns the usual waits only once the ports are published.
+    context.scheduler.after(firstListenersMs, () => this.#scanListeners());
     if (showsNames && context.machine.engine.isConfigured)
       context.scheduler.every(scanIntervalMs, () => this.#scanDisks());
     context.scheduler.every(namesRenewalMs, () => ends.renewNames());

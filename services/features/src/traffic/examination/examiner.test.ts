@@ -78,9 +78,10 @@ function startBelowThousandChecks() {
 it('the time, rate and size of an examination stay bounded when a thousand checks fail at once', async () => {
   const pass = startBelowThousandChecks();
   const early = await pass(300);
-  // There is a sample every 10 s, the regular sample of each minute, and the second sample of the start.
+  // There is a sample every 10 s, the regular sample of each minute, the second sample of the examination, and the
+  // two first samples of the node.
   expect(early.samples).toBeGreaterThanOrEqual(30);
-  expect(early.samples).toBeLessThanOrEqual(30 + 5 + 1);
+  expect(early.samples).toBeLessThanOrEqual(30 + 5 + 1 + 2);
   expect(early.subjects).toBeLessThan(1.1 * maxSubjects);
   expect(early.logReads).toBeLessThanOrEqual(reportLimits.services * (early.samples + 1));
   expect(early.logBytes).toBeLessThanOrEqual(

@@ -16,10 +16,12 @@ import type { LogJudge } from './log-judge.js';
 import { type LogReport, reportOnLog } from './log-report.js';
 import { listOtherServices } from './other-services.js';
 import { stateOfGroup } from '../../platform/machine/processes.js';
+import { RecentSymptoms } from './recent-symptoms.js';
 import { Sampler } from './sampler.js';
 import { countClients, isSymptom, maxSubjects, serversAt, unitOf } from './services.js';
 import type { Connection } from './sockets.js';
-import { type Examination, firstLookMs, isAlarming, reportOnUnit, type UnitSample } from './unit-report.js';
+import { type Examination, isAlarming, reportOnUnit, type UnitSample } from './unit-report.js';
+import { minSamples } from './usual-waits.js';
 import type { SampleContext, UnusualWait } from './waits.js';
 
 export type ExaminerContext = Pick<
@@ -45,6 +47,8 @@ interface MachineSample {
 
 const intervals = {
   regularMs: 60_000,
+  /** The first regular samples of a node are this far apart, so that the node can soon explain a fault. */
+  firstMs: 10_000,
   /** The second sample follows soon, so that the first message about a symptom has the result. */
   secondMs: 4_000,
   examiningMs: 10_000,
@@ -52,7 +56,9 @@ const intervals = {
 /** After this time, only the services with a sign of a fault are examined further, at the regular interval. */
 const examinationMs = 5 * 60_000;
 /** A machine without known edges is sampled only this often after the start of its node. */
-const firstSamples = 5;
+const firstSamples = 7;
+/** The graph may lack the edges to the services of this machine for this time after the start of its node. */
+const startPhaseMs = 5 * 60_000;
 /** After their first looks, the services beside the path are examined only this often, because each log costs a process. */
 const besidePathMs = 30_000;
 /** The services beside the path leave this many reports to the services that turn out to be stuck or frozen. */
@@ -63,6 +69,8 @@ export class Examiner {
   readonly #logs: LogJudge | null;
   readonly #showsNames: boolean;
   readonly #sampler: Sampler;
+  readonly #recentSymptoms = new RecentSymptoms();
+  readonly #startedAtMs: number;
   /** The reports of the stuck clients of each node. */
   readonly #stuckClients = new Map<NodeId, readonly ServiceReport[]>();
   #examined = new Map<string, Examination>();
@@ -73,19 +81,29 @@ export class Examiner {
   #sampledAtMs = Number.NEGATIVE_INFINITY;
   #nextRun: { readonly atMs: number; readonly task: Task } | null = null;
   #isBusy = false;
+  #regularRuns = 0;
 
   constructor(context: ExaminerContext, logs: LogJudge | null, showsNames: boolean) {
     this.#context = context;
     this.#logs = logs;
     this.#showsNames = showsNames;
     this.#sampler = new Sampler(context, showsNames);
-    context.scheduler.every(intervals.regularMs, () => this.#run(true));
+    this.#startedAtMs = context.clock.now().monotonicMs;
+    context.scheduler.every(
+      () => (this.isStarting && this.#regularRuns < minSamples ? intervals.firstMs : intervals.regularMs),
+      () => this.#run(true),
+    );
     context.network.onRecord(serviceReportsKind, (node, reports) => {
       const stuck = reports.filter(({ waits }) => waits.some(({ isStuck }) => isStuck));
       if (stuck.length === 0) return void this.#stuckClients.delete(node);
       this.#stuckClients.set(node, stuck);
       this.wake();
     });
+  }
+
+  /** True while any symptom of the network may concern this machine, because the graph may still lack edges. */
+  get isStarting(): boolean {
+    return this.#context.clock.now().monotonicMs - this.#startedAtMs < startPhaseMs;
   }
 
   /** Looks soon whether a service of this machine lies below a symptom. Any number of calls cause one look. */
@@ -116,6 +134,7 @@ export class Examiner {
       (network.record(servedPortsKind, self.id) ?? network.record(podEdgesKind, self.id)) !== undefined;
     if (this.#isBusy || (!hasLearned && !mayReadLastLines)) return;
     this.#isBusy = true;
+    if (isRegular) this.#regularRuns++;
     try {
       await this.#examine(isRegular).catch(ifUnread);
     } finally {
@@ -128,10 +147,12 @@ export class Examiner {
     const { wallMs: nowMs, monotonicMs } = clock.now();
     const graph = this.#context.graph();
     const isNew = this.#chooseServices(graph, nowMs);
+    this.#noteSymptoms(nowMs);
     const sampleContext: SampleContext = {
       nowMs,
       isRegular,
       isExamined: (unit) => this.#examined.has(unit) && !this.#besidePath.has(unit),
+      symptomAtMsOf: (unit) => this.#recentSymptoms.startAbove(unit, nowMs),
       isKnownEdge: ({ unit, port }) => serversAt(self.id, unit, port, graph).length > 0,
       isMember: ({ unit, port }) =>
         serversAt(self.id, unit, port, graph).some((id) => parseSubject(id).type === 'port'),
@@ -150,6 +171,14 @@ export class Examiner {
     if (isNew || this.#isUrgent(nowMs)) this.#schedule(isNew ? intervals.secondMs : intervals.examiningMs);
   }
 
+  #noteSymptoms(nowMs: number): void {
+    for (const [unit, { symptomAtMs }] of this.#examined)
+      if (!this.#besidePath.has(unit)) this.#recentSymptoms.note(unit, symptomAtMs, nowMs);
+    const symptoms = this.isStarting ? this.#context.findings().filter(isSymptom) : [];
+    const firstMs = symptoms.reduce((earliest, symptom) => Math.min(earliest, startMsOf(symptom) || nowMs), nowMs);
+    if (symptoms.length > 0) this.#recentSymptoms.noteForAllUnits(firstMs, nowMs);
+  }
+
   #isYoung(unit: string, nowMs: number): boolean {
     return nowMs - (this.#examined.get(unit)?.startedAtMs ?? 0) < examinationMs;
   }
@@ -158,7 +187,8 @@ export class Examiner {
     return (
       [...this.#examined.keys()].some((unit) => this.#isYoung(unit, nowMs)) ||
       this.#reports.some(({ state, sinceMs }) => state === 'frozen' && nowMs - sinceMs < examinationMs) ||
-      this.#sampler.hostJudge.needsFollowUp
+      this.#sampler.hostJudge.needsFollowUp ||
+      (this.#examined.size === 0 && this.#sampler.hostJudge.isRelearning)
     );
   }
 
@@ -260,8 +290,8 @@ export class Examiner {
     if (state === 'ended' && this.#besidePath.has(unit)) return null;
     const log = await this.#judgeLog(unit, state, graph, nowMs);
     const examination = this.#examined.get(unit);
-    // A node that has started just before the symptom cannot tell that a service waits for nobody.
-    const baselineAtMs = (examination?.symptomAtMs ?? Number.POSITIVE_INFINITY) - firstLookMs;
+    // A node that has no samples from before the symptom cannot tell that a service waits for nobody.
+    const baselineAtMs = examination?.symptomAtMs ?? Number.POSITIVE_INFINITY;
     return {
       unit,
       state,
@@ -287,39 +317,25 @@ export class Examiner {
    * if no unit was examined before.
    */
   #chooseServices(graph: Graph, nowMs: number): boolean {
-    const { self, findings, network, machine } = this.#context;
+    const { self, network, machine } = this.#context;
     const pods = network.record(podEdgesKind, self.id) ?? [];
-    const workloads = new Set(pods.flatMap(({ owner, ports }) => (ports.length > 0 ? owner : [])));
-    const starts = findings().flatMap((finding): [SubjectId, number][] => {
-      const hasEndedHere = finding.node === self.id && kindOf(finding.cause).effect === 'stops' && !finding.isQuiet;
-      const isStart = isSymptom(finding) || (hasEndedHere && this.#logs !== null);
-      return isStart ? [[finding.about ?? '', startMsOf(finding) || nowMs]] : [];
-    });
-    for (const [node, reports] of this.#stuckClients)
-      for (const { unit, waits } of reports)
-        for (const { sinceMs } of waits.filter(({ isStuck }) => isStuck))
-          starts.push([subjectId('unit', node, unit), Math.min(sinceMs, nowMs)]);
-    // Each subject is visited once, for its newest symptom, so that a thousand symptoms cost little more than one.
-    const visited = new Set<SubjectId>();
+    const newestFirst = this.#listSymptoms(nowMs).sort(([, a], [, b]) => b - a);
+    let oldestStarts: ReadonlyMap<string, number> | undefined;
+    // An outage has returned if all symptoms above a unit are newer than the symptom that the unit had a moment ago.
+    const returnOf = (unit: string, symptomAtMs: number): number | undefined => {
+      if (!this.#recentSymptoms.hadSymptomBefore(unit, symptomAtMs, nowMs)) return undefined;
+      const oldestMs = (oldestStarts ??= this.#unitsBelow([...newestFirst].reverse(), graph)).get(unit) ?? 0;
+      return this.#recentSymptoms.hadSymptomBefore(unit, oldestMs, nowMs) ? oldestMs : undefined;
+    };
     const examined = new Map<string, Examination>();
     const add = (unit: string, symptomAtMs: number): void => {
       const known = this.#examined.get(unit);
-      const isRenewed = known === undefined || symptomAtMs > known.startedAtMs;
-      examined.set(unit, isRenewed ? { startedAtMs: nowMs, symptomAtMs } : known);
-      if (isRenewed && !this.#reports.some((report) => report.unit === unit && report.errors.length > 0))
-        this.#logs?.forget(unit);
+      if (known !== undefined && symptomAtMs <= known.startedAtMs) return void examined.set(unit, known);
+      const returnedAtMs = returnOf(unit, symptomAtMs) ?? known?.returnedAtMs ?? 0;
+      examined.set(unit, { startedAtMs: nowMs, symptomAtMs, returnedAtMs });
+      if (!this.#reports.some((report) => report.unit === unit && report.errors.length > 0)) this.#logs?.forget(unit);
     };
-    for (const [start, symptomAtMs] of starts.sort(([, a], [, b]) => b - a)) {
-      if (visited.size >= maxSubjects) break;
-      for (const id of graph.reachableFrom([start], maxSubjects, ({ subject }) => !visited.has(subject))) {
-        visited.add(id);
-        const { type, node, name } = parseSubject(id);
-        const isOwnWorkload = type === 'workload' && workloads.has(name);
-        const unit = node === self.id ? unitOf(id, graph) : isOwnWorkload ? workloadUnitOf(name) : undefined;
-        if (unit === undefined || examined.has(unit) || examined.size >= reportLimits.services) continue;
-        add(unit, symptomAtMs);
-      }
-    }
+    for (const [unit, symptomAtMs] of this.#unitsBelow(newestFirst, graph)) add(unit, symptomAtMs);
     const siteDownAtMs =
       examined.size > 0 && pods.length === 0 && this.#showsNames ? this.#startOfOutageAbove(graph) : null;
     const others = siteDownAtMs === null ? [] : listOtherServices(machine).filter((unit) => !examined.has(unit));
@@ -331,10 +347,48 @@ export class Examiner {
       reportLimits.services - spareReports,
     );
     this.#besidePath = new Map(besidePath.map((unit) => [unit, this.#besidePath.get(unit) ?? 0]));
-    for (const unit of this.#examined.keys()) if (!examined.has(unit)) this.#logs?.forget(unit);
+    for (const unit of this.#examined.keys()) if (!examined.has(unit)) this.#logs?.endExamination(unit, nowMs);
     const isNew = this.#examined.size === 0 && examined.size > 0;
     this.#examined = examined;
     return isNew;
+  }
+
+  /** Returns the subjects below which services are examined, each with the Unix time at which its fault began. */
+  #listSymptoms(nowMs: number): [SubjectId, number][] {
+    const { self, findings } = this.#context;
+    const symptoms = findings().flatMap((finding): [SubjectId, number][] => {
+      const hasEndedHere = finding.node === self.id && kindOf(finding.cause).effect === 'stops' && !finding.isQuiet;
+      const isStart = isSymptom(finding) || (hasEndedHere && this.#logs !== null);
+      return isStart ? [[finding.about ?? '', startMsOf(finding) || nowMs]] : [];
+    });
+    for (const [node, reports] of this.#stuckClients)
+      for (const { unit, waits } of reports)
+        for (const { sinceMs } of waits.filter(({ isStuck }) => isStuck))
+          symptoms.push([subjectId('unit', node, unit), Math.min(sinceMs, nowMs)]);
+    return symptoms;
+  }
+
+  /**
+   * Returns the units of this machine below some symptoms, each with the start of the first symptom in the list that reaches
+   * the unit. Each subject is visited once, so that a thousand symptoms cost little more than one.
+   */
+  #unitsBelow(symptoms: readonly (readonly [SubjectId, number])[], graph: Graph): Map<string, number> {
+    const { self, network } = this.#context;
+    const pods = network.record(podEdgesKind, self.id) ?? [];
+    const workloads = new Set(pods.flatMap(({ owner, ports }) => (ports.length > 0 ? owner : [])));
+    const visited = new Set<SubjectId>();
+    const units = new Map<string, number>();
+    for (const [start, symptomAtMs] of symptoms) {
+      if (visited.size >= maxSubjects) break;
+      for (const id of graph.reachableFrom([start], maxSubjects, ({ subject }) => !visited.has(subject))) {
+        visited.add(id);
+        const { type, node, name } = parseSubject(id);
+        const isOwnWorkload = type === 'workload' && workloads.has(name);
+        const unit = node === self.id ? unitOf(id, graph) : isOwnWorkload ? workloadUnitOf(name) : undefined;
+        if (unit !== undefined && !units.has(unit) && units.size < reportLimits.services) units.set(unit, symptomAtMs);
+      }
+    }
+    return units;
   }
 
   /** Returns the Unix time at which the latest failing site above this machine began to fail, or null if no such site fails. */

@@ -32,6 +32,8 @@ const leadMs = 45_000;
 /** A check may notice a fault a minute late, so the first seconds of a new container may already belong to the fault. */
 const minBaselineMs = { ofNewService: 25_000, otherwise: 1_000 } as const;
 const windowMs = 90_000;
+/** The errors of a fault may go on for this time after its examination has ended. */
+const aftermathMs = 60_000;
 const mebibyte = 1_024 * 1_024;
 /** The baseline is longer than each later excerpt, so that a rare record is not taken for a new record. */
 export const maxLogBytes = { baseline: 64 * mebibyte, excerpt: 32 * mebibyte, lastWords: mebibyte / 4 } as const;
@@ -62,6 +64,16 @@ interface Reading {
   readonly unseen: Map<string, FoundPattern>;
   readUntilMs: number;
   hasAllBaselines: boolean;
+  /** True if the log has had new errors, or could not be compared with its past. */
+  mayHoldFault: boolean;
+  readonly earlierFault: EarlierFault | undefined;
+}
+
+/** A recent fault, whose log lines must not enter the next baseline (platform/learning.ts). */
+interface EarlierFault {
+  readonly untilMs: number;
+  /** The baselines from before the fault. */
+  readonly baselines: ReadonlyMap<string, Tally>;
 }
 
 export class LogJudge {
@@ -70,6 +82,7 @@ export class LogJudge {
   readonly #opened = new WeakSet<object>();
   readonly #logs = new Map<string, Log>();
   readonly #readings = new Map<string, Reading>();
+  readonly #earlierFaults = new Map<string, EarlierFault>();
   /** The lines that each web server passes on, by the unit of that web server. */
   readonly #relayed = new Map<string, readonly RelayedLine[]>();
 
@@ -108,9 +121,7 @@ export class LogJudge {
   async newErrors(unit: string, symptomAtMs: number, nowMs: number, isSuspect = false): Promise<Result<FoundLine[]>> {
     const log = this.#logs.get(unit);
     if (log === undefined) return unknown('its unit is not known');
-    const reading = this.#readings.get(unit) ?? newReading(Math.max(symptomAtMs - leadMs, nowMs - logMemoryMs / 2));
-    if (!this.#readings.has(unit)) log.searchAgain?.();
-    this.#readings.set(unit, reading);
+    const reading = this.#readings.get(unit) ?? this.#beginReading(unit, log, symptomAtMs, nowMs);
     const unread = await readBaselines(log, reading);
     const fromMs = Math.max(reading.readUntilMs, nowMs - windowMs);
     const tallies = await talliesOf(await log.read(fromMs, nowMs, maxLogBytes.excerpt), maxQuoted.excerpt);
@@ -129,6 +140,7 @@ export class LogJudge {
         before === undefined ||
         before.spanMs < (isNewService ? minBaselineMs.ofNewService : minBaselineMs.otherwise)
       ) {
+        reading.mayHoldFault ||= before !== undefined;
         gaps.push(unread.get(source) ?? unknown('it does not reach back to before the fault'));
         for (const pattern of isNewService ? recurringIn(now) : [])
           fresh.push({ ...pattern, source, spanMs: now.spanMs, lacksPast: true });
@@ -144,11 +156,21 @@ export class LogJudge {
     }
     if (fresh.length === 0 && isSuspect) fresh.push(...reading.unseen.values());
     if (fresh.length === 0) return gaps[0] ?? known([]);
+    reading.mayHoldFault = true;
     const lines = byImportance(fresh).map(({ quotation, count, source, spanMs, upstream, endpoint, lacksPast }) => {
       const perMinute = Math.max(1, Math.round((60_000 * count) / Math.max(1_000, spanMs)));
       return { text: quotation, perMinute, source, upstream, endpoint, ...(lacksPast && { lacksPast }) };
     });
     return known(distinct(lines));
+  }
+
+  #beginReading(unit: string, log: Log, symptomAtMs: number, nowMs: number): Reading {
+    const splitMs = Math.max(symptomAtMs - leadMs, nowMs - logMemoryMs / 2);
+    const fault = this.#earlierFaults.get(unit);
+    const reading = newReading(splitMs, splitMs - (fault?.untilMs ?? 0) < logMemoryMs ? fault : undefined);
+    this.#readings.set(unit, reading);
+    log.searchAgain?.();
+    return reading;
   }
 
   /** Returns the records that say why a unit has ended. */
@@ -178,14 +200,23 @@ export class LogJudge {
     return [...this.#relayed.values()].flat().flatMap(({ author, line }) => (author === unit ? line : []));
   }
 
-  /** Drops the baseline of a unit whose examination is over. */
+  /** Forgets what was read, but remembers which part of the log belongs to a fault. */
+  endExamination(unit: string, nowMs: number): void {
+    const { mayHoldFault = false, baselines = new Map<string, Tally>() } = this.#readings.get(unit) ?? {};
+    for (const [other, { untilMs }] of this.#earlierFaults)
+      if (nowMs - untilMs > logMemoryMs) this.#earlierFaults.delete(other);
+    if (mayHoldFault) this.#earlierFaults.set(unit, { untilMs: nowMs + aftermathMs, baselines });
+    this.forget(unit);
+  }
+
+  /** Drops the baseline of a unit, so that the next reading compares the log with a later past. */
   forget(unit: string): void {
     this.#readings.delete(unit);
     this.#relayed.delete(unit);
   }
 }
 
-function newReading(splitMs: number): Reading {
+function newReading(splitMs: number, earlierFault: EarlierFault | undefined): Reading {
   return {
     splitMs,
     baselines: new Map(),
@@ -193,6 +224,8 @@ function newReading(splitMs: number): Reading {
     unseen: new Map(),
     readUntilMs: splitMs,
     hasAllBaselines: false,
+    mayHoldFault: false,
+    earlierFault,
   };
 }
 
@@ -200,13 +233,21 @@ function newReading(splitMs: number): Reading {
 async function readBaselines(log: Log, reading: Reading): Promise<Map<string, Unknown>> {
   const unread = new Map<string, Unknown>();
   if (reading.hasAllBaselines) return unread;
-  const excerpts = await log.read(reading.splitMs - logMemoryMs, reading.splitMs, maxLogBytes.baseline);
+  const { splitMs, earlierFault } = reading;
+  const fromMs = Math.min(splitMs, earlierFault?.untilMs ?? splitMs - logMemoryMs);
+  const excerpts = await log.read(fromMs, splitMs, maxLogBytes.baseline);
   const missing = [...excerpts].filter(([source]) => !reading.baselines.has(source));
   for (const [source, tally] of await talliesOf(missing, maxQuoted.baseline))
-    if (isTally(tally)) reading.baselines.set(source, tally);
+    if (isTally(tally)) reading.baselines.set(source, withEarlierBaseline(tally, earlierFault?.baselines.get(source)));
     else unread.set(source, tally);
   reading.hasAllBaselines = [...unread.values()].every(({ isAbsent }) => isAbsent === true);
   return unread;
+}
+
+/** Adds the baseline from before an earlier fault, unless the service is new, or a series of faults has made the baseline long. */
+function withEarlierBaseline(tally: Tally, earlier: Tally | undefined): Tally {
+  const isUseful = earlier !== undefined && tally.beginsWithService !== true && earlier.spanMs < 3 * logMemoryMs;
+  return isUseful ? sumOf([earlier, tally]) : tally;
 }
 
 async function talliesOf(

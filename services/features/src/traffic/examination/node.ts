@@ -13,7 +13,8 @@
  *     Path: haproxy → app → pgbouncer → postgresql
  *
  * When a site fails, the other services of its machines are examined too (other-services.ts). One sample a minute supplies
- * the baseline. That sample also finds a stuck or frozen client that no check covers.
+ * the baseline, which takes no wait from below a symptom (usual-waits.ts). That sample also finds a stuck or frozen client
+ * that no check covers.
  */
 import type { Feature } from '../../core/feature.js';
 import { logSettings } from '../../platform/foreign-text/settings.js';
@@ -42,7 +43,8 @@ export const examinationFeature: Feature<typeof settings> = {
     return {
       review: withCulprits,
       lookForCause: (subjects) => {
-        if (subjects.some(({ type, node }) => node === self.id || type === 'workload')) examiner.wake();
+        const isConcerned = subjects.some(({ type, node }) => node === self.id || type === 'workload');
+        if (isConcerned || examiner.isStarting) examiner.wake();
       },
       // A service that has ended is no symptom, but its last lines may say why it ended.
       ...(logs && { lookForHarm: () => examiner.wake() }),

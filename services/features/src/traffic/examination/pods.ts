@@ -49,7 +49,7 @@ export function examinePods(context: FeatureContext): () => void {
         else if (result.value.length > 0)
           next.push({ workload: name, sinceMs: known?.sinceMs ?? sinceMs, ...reportedLines(result.value) });
       }
-    for (const workload of examined) if (!wanted.has(workload)) logs.forget(workload);
+    for (const workload of examined) if (!wanted.has(workload)) logs.endExamination(workload, nowMs);
     examined = wanted;
     noteBlindSpot(context, 'the log of an examined workload', gap);
     reports = next;

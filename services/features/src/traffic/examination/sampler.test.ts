@@ -17,7 +17,7 @@ it.each([
   });
   const sampler = new Sampler({ machine: host.open() } as never, false);
   const never = (): boolean => false;
-  const context = { isRegular, isExamined: never, isKnownEdge: never, isMember: never };
+  const context = { isRegular, isExamined: never, symptomAtMsOf: () => null, isKnownEdge: never, isMember: never };
   for (; minute < 7; minute++) await sampler.sampleHost(new Map(), { ...context, nowMs: minute * 60_000 });
 
   expect([...sampled]).toEqual(minutes);

@@ -22,7 +22,8 @@ import { LostConnections } from './lost-connections.js';
 import { type Call, leavesNamespace, ServerEnds, type ServerEndSample, type Tables } from './server-ends.js';
 import { type Connection, countSockets, type Listeners, maxConnections, readConnections } from './sockets.js';
 import { UnixWaits } from './unix-waits.js';
-import { minSamples, type SampleContext, type UnusualWait, WaitJudge } from './waits.js';
+import { minSamples } from './usual-waits.js';
+import { type SampleContext, type UnusualWait, WaitJudge } from './waits.js';
 
 type Context = Pick<FeatureContext, 'self' | 'machine' | 'network' | 'publish'>;
 
@@ -56,7 +57,7 @@ const namespaceLimits = {
   examined: 24,
   /** After its first three samples, an examined service pauses for this long for each examined namespace beyond four. */
   pauseMs: 5_000,
-  /** A new service is sampled once a minute until its baseline has this many samples. */
+  /** Every regular sample reads a new service, until its baseline has this many samples. */
   firstSamples: 4,
   /** After that, this many services are sampled each minute, in turn. */
   perMinute: 2,
@@ -91,7 +92,7 @@ export class Sampler {
     this.#sharedUnix = new UnixWaits(sharedSockets, scheduler);
   }
 
-  get hostJudge(): Pick<WaitJudge, 'sampleCount' | 'needsFollowUp'> {
+  get hostJudge(): Pick<WaitJudge, 'sampleCount' | 'needsFollowUp' | 'isRelearning'> {
     return this.#host.judge;
   }
 
@@ -121,7 +122,7 @@ export class Sampler {
       gap,
       doubts.get(unit) ?? null,
       isContainerUnit(unit) ? this.#sharedUnix.gap : null,
-      judge.hadBaselineAt(baselineAtMs) ? null : 'its usual waits were not known yet',
+      judge.hadBaselineAt(unit, baselineAtMs) ? null : 'its usual waits were not known yet',
       overflow ? `it calls more than ${reportLimits.calledPorts} ports` : null,
     ];
     return {
@@ -221,14 +222,17 @@ export class Sampler {
       return { unit, paths, place };
     });
     const others = isRegular ? present.filter(({ unit }) => !isExamined(unit)) : [];
-    const isNew = ({ place }: { place: Place }): boolean => place.judge.sampleCount < namespaceLimits.firstSamples;
+    const isNew = ({ place }: { place: Place }): boolean =>
+      place.judge.sampleCount < namespaceLimits.firstSamples || place.judge.isRelearning;
     const oldest = others.filter((other) => !isNew(other)).sort((a, b) => a.place.learnedAtMs - b.place.learnedAtMs);
     const examined = present.filter(({ unit }) => isExamined(unit));
     const count = Math.min(namespaceLimits.examined, examined.flatMap(({ paths }) => paths).length);
     const due = examined.filter(
       ({ place }) => nowMs - (place.examinedAtMs[2] ?? -Infinity) >= (count - 4) * namespaceLimits.pauseMs,
     );
-    for (const { unit, place } of present) if (!isExamined(unit)) place.examinedAtMs = [];
+    // The next sample of a service may be minutes away, so its episodes end together with its examination.
+    for (const { unit, place } of present)
+      if (!isExamined(unit) && place.examinedAtMs.length > 0) this.forgetWaits(unit);
     for (const { place } of due) place.examinedAtMs = [...place.examinedAtMs, nowMs].slice(-3);
     const wanted = [
       ...due,

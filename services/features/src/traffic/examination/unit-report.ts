@@ -6,7 +6,7 @@ import type { Connection } from './sockets.js';
 import type { UnusualWait } from './waits.js';
 
 /** The first samples of an examination take this long. */
-export const firstLookMs = 30_000;
+const firstLookMs = 30_000;
 const abandonedAfterMs = 45_000;
 
 export interface Examination {
@@ -14,6 +14,11 @@ export interface Examination {
   readonly startedAtMs: number;
   /** The Unix time at which the symptom began that the examination serves. */
   readonly symptomAtMs: number;
+  /**
+   * The Unix time at which the outage returned, if an earlier outage has just ended; otherwise 0. No sign is dated earlier,
+   * although the last requests of the earlier outage may still wait.
+   */
+  readonly returnedAtMs: number;
 }
 
 export interface UnitSample {
@@ -64,7 +69,8 @@ function startOfFault(sample: UnitSample, previous: ServiceReport | undefined): 
   const { state, sight, log, nowMs } = sample;
   const hasBegun = state === 'frozen' || sight.unixClients === 'crowded' || log.errors.length > 0;
   if (!hasBegun) return 0;
-  return (previous?.state === state && previous.sinceMs) || startOfSign(sample, nowMs);
+  const sinceMs = (previous?.state === state && previous.sinceMs) || startOfSign(sample, nowMs);
+  return Math.max(sinceMs, sample.examination?.returnedAtMs ?? 0);
 }
 
 /** An examination begins after its symptom, so a sign that its first samples show is as old as that symptom. */
@@ -74,13 +80,17 @@ function startOfSign({ examination, nowMs }: UnitSample, seenSinceMs: number): n
 }
 
 function listWaits(sample: UnitSample, side: Connection['side'], reported: readonly Wait[] = []): Wait[] {
+  const { returnedAtMs = 0 } = sample.examination ?? {};
   return sample.waits
     .filter((wait) => wait.side === side)
     .map(({ port, longestMs, isStuck, sinceMs }) => ({
       port,
       longestMs,
       isStuck,
-      sinceMs: reported.find((wait) => wait.port === port)?.sinceMs ?? startOfSign(sample, sinceMs),
+      sinceMs: Math.max(
+        returnedAtMs,
+        reported.find((wait) => wait.port === port)?.sinceMs ?? startOfSign(sample, sinceMs),
+      ),
     }));
 }
 

@@ -68,6 +68,8 @@ describe('the output of ss', () => {
 function watchEdge({ isMember = false, isExamined = true, isKnownEdge = true } = {}) {
   const judge = new WaitJudge();
   let nowMs = 1_800_000_000_000;
+  // Each test begins with five regular samples.
+  const symptomAtMs = nowMs + 5 * 60_000;
   const sample = (waits: readonly (number | null)[], isRegular: boolean, idPrefix = '') => {
     nowMs += isRegular ? 60_000 : 10_000;
     const connections = waits.map((waitMs, i): Connection => ({
@@ -84,6 +86,7 @@ function watchEdge({ isMember = false, isExamined = true, isKnownEdge = true } =
       nowMs,
       isRegular,
       isExamined: () => isExamined,
+      symptomAtMsOf: () => (isExamined ? symptomAtMs : null),
       isKnownEdge: () => isKnownEdge,
       isMember: () => isMember,
     });

@@ -1,12 +1,10 @@
 /**
  * Tells unusual waits from usual ones. Blocking reads, long polls and one-way streams wait while all is well, so each edge
- * is compared with its own samples of the last two hours.
+ * is compared with its own samples of the last two hours (usual-waits.ts).
  */
 import type { Wait } from '../../records/service-reports.js';
 import type { Connection } from './sockets.js';
-
-/** One unit's end of the connections to one port. */
-export type EdgeEnd = Pick<Connection, 'unit' | 'side' | 'port'>;
+import { type EdgeEnd, type Load, type Reading, UsualWaits } from './usual-waits.js';
 
 export type UnusualWait = EdgeEnd & Wait;
 
@@ -16,23 +14,12 @@ export interface SampleContext {
   /** True if the sample may enter the baseline. */
   readonly isRegular: boolean;
   readonly isExamined: (unit: string) => boolean;
+  /** Returns the Unix time at which a present or recent symptom above a unit began, or null if there is no such symptom. */
+  readonly symptomAtMsOf: (unit: string) => number | null;
   /** Returns true if the client is known to use the port regularly. */
   readonly isKnownEdge: (end: EdgeEnd) => boolean;
   /** Returns true if the server is a member, whose own report shows whether it still keeps its clients waiting. */
   readonly isMember: (end: EdgeEnd) => boolean;
-}
-
-interface Load {
-  /** The number of connections on which the client has sent last. */
-  readonly waiting: number;
-  /** The number of connections that have waited for `slowMs` or longer. */
-  readonly slow: number;
-  readonly longestMs: number;
-}
-
-interface Sample {
-  readonly atMs: number;
-  readonly loads: Map<string, Load>;
 }
 
 interface Episode {
@@ -40,6 +27,8 @@ interface Episode {
   readonly sinceMs: number;
   /** True if the edge was in regular use, and never slow, when the episode began. */
   readonly wasPrompt: boolean;
+  /** Whether the unit was below a symptom during the episode, and whether the unit still is. */
+  symptom: 'none' | 'open' | 'ended';
   longestMs: number;
   sightings: number;
   misses: number;
@@ -52,32 +41,30 @@ interface Episode {
 }
 
 const slowMs = 1_000;
-const maxSamples = 120;
-export const minSamples = 2;
 const maxEdges = 256;
-/** A fault is older than its symptom, so the latest samples do not count as usual yet. */
-const probationMs = 180_000;
 /** Timeouts empty an edge now and then, so an episode ends only after this many samples without an unusual wait. */
 const maxMisses = 4;
 /** A client with few requests shows no wait in many samples, so it stays stuck at an outside server until `calmMs`. */
 const stuck = { afterMs: 45_000, waitMs: 4_000, abandoned: 2, calmMs: 180_000 } as const;
 
 export class WaitJudge {
-  #samples: Sample[] = [];
+  /** True while the samples of a fault leave the usual waits of an edge unknown. Every sample then enters the baseline. */
+  isRelearning = false;
+  readonly #usual = new UsualWaits();
   readonly #episodes = new Map<string, Episode>();
 
   get sampleCount(): number {
-    return this.#samples.length;
+    return this.#usual.sampleCount;
   }
 
-  /** Returns true if the usual waits were known at a Unix time. Otherwise they may include the waits of a fault. */
-  hadBaselineAt(timeMs: number): boolean {
-    return (this.#samples[minSamples - 1]?.atMs ?? Number.POSITIVE_INFINITY) <= timeMs;
+  /** Returns true if the usual waits of a unit were known at a Unix time. */
+  hadBaselineAt(unit: string, timeMs: number): boolean {
+    return this.#usual.wasKnownAt(unit, timeMs);
   }
 
-  /** True if a client is stuck or may be about to get stuck, which only frequent samples can show. */
+  /** True if a client may be about to get stuck, or if the waits of an outage are ending. Only frequent samples show that. */
   get needsFollowUp(): boolean {
-    return [...this.#episodes.values()].some(({ wasPrompt }) => wasPrompt);
+    return [...this.#episodes.values()].some(({ wasPrompt, symptom }) => wasPrompt || symptom === 'ended');
   }
 
   /** The units at which the latest sample has shown an unusual wait, whether or not an earlier sample agrees. */
@@ -87,14 +74,7 @@ export class WaitJudge {
 
   /** Returns true if a connection to a unit waits in most samples, as the connection of a worker to its queue does. */
   hasStandingWait(unit: string, nowMs: number): boolean {
-    const settled = this.#settledSamples(nowMs);
-    const keys = new Set(settled.flatMap(({ loads }) => [...loads.keys()]));
-    return [...keys].some(
-      (key) =>
-        key.startsWith('server ') &&
-        key.endsWith(` ${unit}`) &&
-        usualLoadOf(settled.map(({ loads }) => loads.get(key))).waiting > 0,
-    );
+    return [...this.#usual.serverKeysOf(unit)].some((key) => (this.#usual.loadOf(key, nowMs)?.waiting ?? 0) > 0);
   }
 
   /** Forgets the unusual waits, and keeps the baseline. */
@@ -102,31 +82,55 @@ export class WaitJudge {
     this.#episodes.clear();
   }
 
-  #settledSamples(nowMs: number): Sample[] {
-    return this.#samples.filter(({ atMs }, i) => i < minSamples || nowMs - atMs >= probationMs);
-  }
-
   /** Takes a sample, and returns the waits that have been unusual in at least two samples. */
   update(connections: readonly Connection[], context: SampleContext): UnusualWait[] {
-    const { nowMs, isRegular, isExamined, isKnownEdge, isMember } = context;
+    const { nowMs, isRegular, symptomAtMsOf } = context;
     const edges = groupByEdge(connections);
-    const settled = this.#settledSamples(nowMs);
-    const loads = new Map<string, Load>();
-    for (const episode of this.#episodes.values()) episode.misses++;
+    this.#usual.forgetFaults(symptomAtMsOf, nowMs);
+    for (const [key, episode] of this.#episodes) {
+      if (isOfEarlierSymptom(episode, context)) this.#episodes.delete(key);
+      else episode.misses++;
+    }
+    const readings = this.#judgeEdges(edges, context);
+    if (isRegular || this.isRelearning) this.#usual.add(readings, nowMs);
+    this.#usual.forgetFaults(symptomAtMsOf, nowMs);
+    this.isRelearning = this.#usual.isIncomplete;
+    for (const [key, episode] of this.#episodes) {
+      followAnswers(episode, edges.get(key) ?? [], nowMs);
+      if (context.isExamined(episode.end.unit)) episode.symptom = 'open';
+      else if (episode.symptom === 'open') episode.symptom = 'ended';
+      if (isOver(episode, context)) this.#episodes.delete(key);
+    }
+    return [...this.#episodes.values()]
+      .filter(({ sightings }) => sightings >= 2)
+      .map((episode) => ({
+        ...episode.end,
+        sinceMs: episode.sinceMs,
+        longestMs: episode.longestMs,
+        isStuck: isStuck(episode),
+      }));
+  }
+
+  /** Begins or continues an episode for each edge with an unusual wait, and returns the loads of all edges. */
+  #judgeEdges(edges: ReadonlyMap<string, Connection[]>, context: SampleContext): Map<string, Reading> {
+    const { nowMs, isExamined, isKnownEdge } = context;
+    const readings = new Map<string, Reading>();
     // The examined units come first, so that the limit of edges never cuts off their waits.
-    const rankOf = ([, [end]]: [string, Connection[]]): number => Number(!isExamined(end?.unit ?? ''));
+    const rankOf = ([, [first]]: [string, Connection[]]): number => Number(!isExamined(first?.unit ?? ''));
     for (const [key, members] of [...edges].sort((a, b) => rankOf(a) - rankOf(b))) {
-      const [end] = members;
+      const [first] = members;
       const waitsMs = members.flatMap(({ waitMs }) => waitMs ?? []);
-      if (end === undefined || waitsMs.length === 0 || loads.size >= maxEdges) continue;
+      if (first === undefined || waitsMs.length === 0 || readings.size >= maxEdges) continue;
+      const end = { unit: first.unit, side: first.side, port: first.port };
       const load = loadOf(waitsMs);
-      loads.set(key, load);
-      const usual = usualLoadOf(settled.map((sample) => sample.loads.get(key)));
-      if (settled.length < minSamples || !isUnusual(waitsMs, usual)) continue;
+      readings.set(key, { end, load });
+      const usual = this.#usual.loadOf(key, nowMs);
+      if (usual === null || !isUnusual(waitsMs, usual)) continue;
       const episode = this.#episodes.get(key) ?? {
-        end: { unit: end.unit, side: end.side, port: end.port },
+        end,
         sinceMs: nowMs - load.longestMs,
         wasPrompt: end.side === 'client' && usual.waiting + usual.slow === 0 && isKnownEdge(end),
+        symptom: 'none',
         longestMs: 0,
         sightings: 0,
         misses: 0,
@@ -141,24 +145,19 @@ export class WaitJudge {
       episode.misses = 0;
       episode.seenAtMs = nowMs;
     }
-    if (isRegular) this.#samples = [...this.#samples, { atMs: nowMs, loads }].slice(-maxSamples);
-    for (const [key, episode] of this.#episodes) {
-      followAnswers(episode, edges.get(key) ?? [], nowMs);
-      const isHeld = isStuck(episode) && nowMs - episode.seenAtMs < stuck.calmMs && !isMember(episode.end);
-      if (episode.misses >= maxMisses && !isHeld) this.#episodes.delete(key);
-      // A wait below a symptom must not become usual, however long the incident lasts.
-      else if (isExamined(episode.end.unit))
-        for (const sample of this.#samples) if (sample.atMs >= episode.sinceMs) sample.loads.delete(key);
-    }
-    return [...this.#episodes.values()]
-      .filter(({ sightings }) => sightings >= 2)
-      .map((episode) => ({
-        ...episode.end,
-        sinceMs: episode.sinceMs,
-        longestMs: episode.longestMs,
-        isStuck: isStuck(episode),
-      }));
+    return readings;
   }
+}
+
+/** Returns true if an edge has been calm between the last wait of an episode and a later symptom. */
+function isOfEarlierSymptom(episode: Episode, { symptomAtMsOf }: SampleContext): boolean {
+  return episode.misses > 0 && !isStuck(episode) && (symptomAtMsOf(episode.end.unit) ?? 0) > episode.seenAtMs;
+}
+
+/** After its symptom has ended, an episode ends with the first calm sample, so that the next outage gets its own start. */
+function isOver(episode: Episode, { nowMs, isMember }: SampleContext): boolean {
+  const isHeld = isStuck(episode) && nowMs - episode.seenAtMs < stuck.calmMs && !isMember(episode.end);
+  return !isHeld && episode.misses >= (episode.symptom === 'ended' ? 1 : maxMisses);
 }
 
 function isStuck({ wasPrompt, abandoned, longestMs, seenAtMs, answeredAtMs }: Episode): boolean {
@@ -181,16 +180,6 @@ function loadOf(waitsMs: readonly number[]): Load {
     waiting: waitsMs.length,
     slow: waitsMs.filter((waitMs) => waitMs >= slowMs).length,
     longestMs: waitsMs.reduce((a, b) => Math.max(a, b), 0),
-  };
-}
-
-/** Returns the median number of waiting connections, and the peaks of the other values. */
-function usualLoadOf(samples: readonly (Load | undefined)[]): Load {
-  const sorted = (name: keyof Load): number[] => samples.map((load) => load?.[name] ?? 0).sort((a, b) => a - b);
-  return {
-    waiting: sorted('waiting')[samples.length >> 1] ?? 0,
-    slow: sorted('slow').at(-1) ?? 0,
-    longestMs: sorted('longestMs').at(-1) ?? 0,
   };
 }
 

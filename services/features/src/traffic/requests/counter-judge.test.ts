@@ -30,7 +30,7 @@ it('a fault opens an alarm in its fifth step, and ends after three good steps', 
 
 it.each<[string, Partial<Counts>, number, Partial<Counts>]>([
   ['a total outage of four steps', {}, 4, { failed: 90 }],
-  ['a path that always fails', { failed: 9 }, 100, { failed: 12 }],
+  ['a rare path that always fails', { failed: 5 }, 100, { failed: 8 }],
   ['a scanner in the metrics', {}, 100, { requests: 330, rejected: 233, failed: 7 }],
   ['one client in a log', {}, 100, { requests: 120, failed: 30, failedAgain: 30 }],
   ['more long polls', { timed: 90, slow: 5 }, 100, { requests: 110, timed: 110, slow: 24 }],
@@ -110,6 +110,22 @@ it.each([
   [0.2, { requests: 130, failed: 40 }, false],
 ])('with the critical share %s, the counts %o are critical: %s', (criticalShare, counts, isCritical) => {
   expect(learnedSite({}, criticalShare).run(8, counts).alarm).toMatchObject({ isCritical });
+});
+
+it('a pause of the visitors does not make an alarm critical', () => {
+  const { run } = learnedSite();
+  expect(run(10, { failed: 4 }).alarm).toMatchObject({ isCritical: false });
+  expect(run(6, { requests: 0, failed: 0 }).alarm).toMatchObject({ isCritical: false });
+});
+
+it('the rare failures of a nearly idle site do not add up to an alarm over many hours', () => {
+  const { run } = learnedSite({ failed: 0 });
+  run(2_880, { requests: 0 });
+  const alarms = Array.from({ length: 15 }, () => {
+    run(240, { requests: 0 });
+    return run(1, { requests: 1, failed: 1 }).alarm;
+  });
+  expect(alarms.filter(Boolean)).toEqual([]);
 });
 
 it('a share that has lasted for a day becomes the usual share, which is no recovery', () => {

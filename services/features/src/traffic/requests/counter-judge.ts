@@ -1,4 +1,5 @@
-/** Applies the rule to the counts of one counter, and remembers what is usual for that counter. */
+/** Applies the rule to the counts of one counter, and remembers what is usual for that counter (platform/learning.ts). */
+import { acceptedAfterMs, provisionalMs } from '../../platform/learning.js';
 import { type Alarm, type CountedRequests, type Sign, signs, sumOf } from '../../records/request-counts.js';
 import { addCounts, type Counts, noCounts, stepMs } from './counts.js';
 import {
@@ -7,6 +8,7 @@ import {
   isDoubtful,
   noEvidence,
   shareOf,
+  type Tally,
   withLearned,
   withoutRun,
   withStep,
@@ -38,7 +40,16 @@ export interface JudgedStep {
 
 /** The lowest usual shares. An alarm then begins at about 1 %, 7 % and 28 %. */
 const floors: Readonly<Record<Sign, number>> = { failed: 0.0025, left: 0.02, slow: 0.1 };
+/**
+ * The shares that count as usual while a counter has no past. An alarm then begins at about 9 % and 28 %. No share of slow answers is
+ * plainly bad, because a site may serve only downloads.
+ */
+const assumedShares: Readonly<Record<Sign, number>> = { failed: 0.025, left: 0.1, slow: 1 };
 const learning = { steps: 6, requests: 100 } as const;
+/** A provisional share is replaced if it predicts `minExpected` bad answers in the window, and under `share` of them come. */
+const relearning = { minExpected: 20, share: 0.25 } as const;
+/** A pause of the visitors looks like a loss of good answers, so a critical alarm also needs this many recent bad answers. */
+const minGraveAnswers = 9;
 /** The published counts cover this many steps. The last steps of them show whether visitors are served. */
 const windowSteps = 10;
 const recentSteps = 2;
@@ -46,7 +57,6 @@ const recentSteps = 2;
 const earlierSteps = 40;
 const minGoodAnswers = 10;
 const missingAfterMs = 4 * stepMs;
-const acceptedAfterMs = 86_400_000;
 /** For this time after a failed probe, one step with nothing but good answers may end an outage. */
 const recoveryMs = 4 * stepMs;
 const outageShare = 0.5;
@@ -67,6 +77,8 @@ export class CounterJudge {
   #goodRate: number;
   #countedAtMs: number;
   #stepCount = 0;
+  /** False if the usual shares are from an earlier run of the node, or from another node. */
+  #isSelfTaught: boolean;
   /** True if a visitor has got a good answer since the node started, and since a site of the counter was last closed. */
   #hasServed = false;
   /** The first steps give a plain mean of the good answers, unless an earlier run of the node has left a rate. */
@@ -81,6 +93,7 @@ export class CounterJudge {
     const steadyOf = ({ usual }: EvidenceState): SteadyRate => new SteadyRate(usual.bad);
     this.#steady = { failed: steadyOf(failed), left: steadyOf(left), slow: steadyOf(slow) };
     this.#hasLearned = memory?.hasLearned ?? false;
+    this.#isSelfTaught = !this.#hasLearned;
     this.#isCritical = memory?.isCritical ?? false;
     this.#goodRate = memory?.goodRate ?? 0;
     this.#rateCount = this.#goodRate > 0 ? Number.POSITIVE_INFINITY : 0;
@@ -94,6 +107,7 @@ export class CounterJudge {
     for (const sign of signs)
       judge.#evidence[sign] = withLearned(noEvidence, { requests, bad: requests * usual[sign] });
     judge.#hasLearned = true;
+    judge.#isSelfTaught = false;
     return judge;
   }
 
@@ -146,26 +160,47 @@ export class CounterJudge {
     // The rule would need minutes to see a recovery on a quiet site, and would outlast the incident of the probe.
     const hasProbeRecovered = !isProbeFailing && nowMs - this.#probeFailedAtMs <= recoveryMs;
     if (isProbeFailing) this.#probeFailedAtMs = nowMs;
-    let isAccepted = false;
-    for (const sign of signs) {
-      const before = this.#evidence[sign];
-      const tally = tallyOf(sign, step);
-      if (!this.#hasLearned) this.#evidence[sign] = isProbeFailing ? before : withLearned(before, tally, tally.excused);
-      else if (before.isOpen && nowMs - before.sinceMs >= acceptedAfterMs) {
-        this.#evidence[sign] = { ...noEvidence, usual: before.run };
-        this.#steady[sign] = new SteadyRate();
-        isAccepted = true;
-      } else {
-        const after = withStep(before, tally, Math.max(floors[sign], this.#steady[sign].shareAmong(tally.requests)));
-        const isOver = hasProbeRecovered && shareOf(before.run) >= outageShare && tally.requests > 0 && tally.bad === 0;
-        this.#evidence[sign] = isOver ? withoutRun(before) : after;
-      }
-    }
+    const isAccepted = signs.map((sign) => this.#evaluateSign(sign, step, hasProbeRecovered)).includes(true);
     this.#stepCount++;
-    this.#hasLearned ||= this.#stepCount >= learning.steps && this.#evidence.failed.usual.requests >= learning.requests;
+    const hasPast = this.#stepCount >= learning.steps && this.#evidence.failed.usual.requests >= learning.requests;
+    this.#hasLearned ||= isAccepted || (hasPast && !this.#hasDoubt);
+    if (this.#isSelfTaught && this.#stepCount * stepMs < provisionalMs) this.#forgetEarlyFault(nowMs);
     this.#isCritical = this.alarm !== null && (this.#isCritical || (step.isClosed !== true && this.#isGrave(step)));
     if (hadAlarm && this.alarm === null) this.#end = { atMs: nowMs, isAccepted };
     if (!isProbeFailing) this.#learnRates(step);
+  }
+
+  /** Returns true if the alarm of the sign has lasted for so long that its share has become the usual share. */
+  #evaluateSign(sign: Sign, step: JudgedStep, hasProbeRecovered: boolean): boolean {
+    const before = this.#evidence[sign];
+    if (before.isOpen && step.nowMs - before.sinceMs >= acceptedAfterMs) {
+      this.#evidence[sign] = { ...noEvidence, usual: before.run };
+      this.#steady[sign] = new SteadyRate();
+      return true;
+    }
+    // The probe already reports this outage, and a counter without a past has nothing to add.
+    if (!this.#hasLearned && step.isProbeFailing && !before.isOpen) return false;
+    const tally = tallyOf(sign, step);
+    const steadyShare = this.#steady[sign].shareAmong(tally.requests);
+    const learnedShare = Math.max(floors[sign], steadyShare, shareOf(before.usual));
+    const usualShare = this.#hasLearned ? learnedShare : assumedShares[sign];
+    const isOver = hasProbeRecovered && shareOf(before.run) >= outageShare && tally.requests > 0 && tally.bad === 0;
+    this.#evidence[sign] = isOver ? withoutRun(before) : withStep(before, tally, usualShare);
+    if (!this.#hasLearned && this.#evidence[sign].isOpen) this.#steady[sign] = new SteadyRate();
+    return false;
+  }
+
+  /** Replaces each usual share that the last five minutes show to be the share of a fault. */
+  #forgetEarlyFault(nowMs: number): void {
+    if (this.#window.length < windowSteps || this.#hasDoubt) return;
+    const counts = sumOfSteps(this.#window);
+    for (const sign of signs) {
+      const recent: Tally = tallyOf(sign, { counts, nowMs, isProbeFailing: false });
+      const expected = shareOf(this.#evidence[sign].usual) * recent.requests;
+      if (expected < relearning.minExpected || recent.bad >= relearning.share * expected) continue;
+      this.#evidence[sign] = withLearned(noEvidence, recent);
+      this.#steady[sign] = new SteadyRate();
+    }
   }
 
   describe(nowMs: number): Omit<CountedRequests, 'name' | 'sites' | 'unit' | 'slowAfterMs'> {
@@ -190,7 +225,8 @@ export class CounterJudge {
 
   #stateAt(nowMs: number): CountedRequests['state'] {
     if (this.#window.length === 0 || nowMs - this.#countedAtMs >= missingAfterMs) return 'missing';
-    if (!this.#hasLearned) return 'learning';
+    // Other nodes take the end of an alarm for a recovery only if the counter is no longer learning.
+    if (!this.#hasLearned && (this.alarm !== null || !this.hasJustEnded(nowMs))) return 'learning';
     if (this.#hasDoubt) return 'doubtful';
     if (this.#end.isAccepted && this.hasJustEnded(nowMs)) return 'accepted';
     const steps = this.#window.slice(-recentSteps);
@@ -214,7 +250,8 @@ export class CounterJudge {
     // The share is taken of the usual visitors, and a loss within three standard deviations is chance.
     const hasLostVisitors = lost >= Math.max(0.9 * criticalShare * expected, 3 * Math.sqrt(expected), 1);
     const isFailing = this.#evidence.failed.isOpen || this.#evidence.left.isOpen;
-    return isFailing && hasLostVisitors && recent.failed + recent.left >= criticalShare * recent.requests;
+    const hasBadAnswers = recent.failed + recent.left >= Math.max(minGraveAnswers, criticalShare * recent.requests);
+    return isFailing && hasLostVisitors && hasBadAnswers;
   }
 
   #learnRates(step: JudgedStep): void {
@@ -231,7 +268,10 @@ export class CounterJudge {
   }
 }
 
-function tallyOf(sign: Sign, { counts, nowMs, isProbeFailing }: JudgedStep): EvidenceStep {
+function tallyOf(
+  sign: Sign,
+  { counts, nowMs, isProbeFailing }: Pick<JudgedStep, 'counts' | 'nowMs' | 'isProbeFailing'>,
+): EvidenceStep {
   const endMs = Math.round(nowMs);
   // Metrics include Starling's own probes, whose failures are no second witness.
   const probes = Number(isProbeFailing);

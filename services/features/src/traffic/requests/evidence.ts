@@ -34,6 +34,8 @@ const limit = 20;
 const maxRise = limit / 5;
 /** An alarm ends after three steps at the earliest. */
 const maxFall = 7;
+/** Each step without an alarm takes this much from the score, so that rare failures of many hours do not add up to an alarm. */
+const ageing = 0.02;
 /** Even in an outage, one good answer must not count as proof of a recovery. */
 const maxAlarmShare = 0.9;
 /** One run teaches at most this many unusual bad answers, or this share of the known bad answers if that is more. */
@@ -70,13 +72,13 @@ export function withoutRun({ usual }: EvidenceState): EvidenceState {
   return { ...noEvidence, usual };
 }
 
-/** @param floor the lowest share that counts as usual */
-export function withStep(state: EvidenceState, step: EvidenceStep, floor: number): EvidenceState {
+/** @param usualShare the share of bad answers with which the step is compared */
+export function withStep(state: EvidenceState, step: EvidenceStep, usualShare: number): EvidenceState {
   const { isOpen } = state;
-  const usualShare = Math.max(floor, shareOf(state.usual));
   const ignored = isOpen ? 0 : Math.min(step.bad, step.excused);
   const rise = (step.bad - ignored) * Math.log(odds) - (step.requests - ignored) * Math.log1p((odds - 1) * usualShare);
-  const change = isOpen && rise < 0 ? fallOf(state, step, rise, usualShare) : Math.min(maxRise, rise);
+  const change =
+    isOpen && rise < 0 ? fallOf(state, step, rise, usualShare) : Math.min(maxRise, isOpen ? rise : rise - ageing);
   const score = Math.max(0, Math.min(limit, state.score + change));
   const run = { requests: state.run.requests + step.requests, bad: state.run.bad + step.bad };
   const excused = state.excused + ignored;

@@ -81,7 +81,7 @@ function findingOf(group: Group, view: FinderView): FindingDraft {
 }
 
 function wordsOf(
-  { name, alarm, usual, slowAfterMs, meanMs }: Alarmed,
+  { name, alarm, state, usual, slowAfterMs, meanMs }: Alarmed,
   requests: number,
   bad: number,
 ): { text: string; detail: string } {
@@ -91,7 +91,8 @@ function wordsOf(
     return { text: `the requests to ${name} take ${mean}`, detail: mean };
   }
   const share = formatShare(requests === 0 ? 0 : bad / requests);
-  const figures = `(${formatCount(bad)} of ${formatCount(requests)}; usually ${formatShare(usual[sign])})`;
+  const comparison = state === 'learning' ? 'the usual share is not known yet' : `usually ${formatShare(usual[sign])}`;
+  const figures = `(${formatCount(bad)} of ${formatCount(requests)}; ${comparison})`;
   const bound = `${slowAfterMs / 1_000} s`;
   const [verb, noun] = {
     failed: ['fail', 'with a server error'],

@@ -155,6 +155,6 @@ function isDormant(site: string, sites: KnownSites): boolean {
 }
 
 function newJudge(others: readonly PlacedCounter[]): CounterJudge {
-  const teacher = others.find(({ state, alarm }) => alarm !== null || (state !== 'learning' && state !== 'missing'));
+  const teacher = others.find(({ state, alarm }) => state !== 'learning' && (alarm !== null || state !== 'missing'));
   return teacher === undefined ? new CounterJudge() : CounterJudge.inheriting(teacher.usual);
 }
