@@ -229,7 +229,10 @@ export const stages = [
     hangMinutes: 60,
     tools: [...hostTools, 'chromium'],
     needsArm64: true,
-    steps: [{ files: [`${packages}/`, `${integration}/arm64.test.ts`] }],
+    steps: [
+      { files: [`${packages}/`, `${integration}/arm64.test.ts`] },
+      { hasOwnNetwork: true, files: ['test/processes/ui/demo.long.test.ts'] },
+    ],
   },
   {
     name: 'incidents',

@@ -20,7 +20,8 @@ export function printed(
   task: Task,
   input: CommandInput & { receiver?: string } = {},
 ): string {
-  const texts = stepsFor(task, installation, input).map(({ text }) => text);
+  // The command for a checkout differs only by `npx`, which must not run outside a checkout.
+  const texts = stepsFor(task, installation, input).flatMap(({ text }) => (text.startsWith('npx ') ? [] : text));
   return texts.join('\n').replaceAll(exampleReceiver, input.receiver ?? 'ntfy:http://127.0.0.1:9099/topic');
 }
 

@@ -11,6 +11,7 @@ export * from './statement.js';
 export * from './change-text.js';
 export * from './label-filter.js';
 export * from './leads.js';
+export { learningSeconds } from './learning.js';
 export * from './first-command.js';
 export * from './gap-reasons.js';
 export { groupBy } from './group-by.js';

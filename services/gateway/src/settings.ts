@@ -94,7 +94,7 @@ export const gatewaySettingDefinitions = {
       'GATEWAY_HINT',
       null,
       readText(/^.{1,300}$/, 'one line of at most 300 characters'),
-      'A line that the page shows while nothing is wrong. Text between backticks appears as a command.',
+      'A line that the page shows while nothing is wrong, from 40 s after the start of its node. Text between backticks appears as a command.',
     ),
     isText: true,
   },

@@ -47,8 +47,13 @@ it('`verify` uses the roots of the local cluster, or those of a given gateway wi
 it('`notify test` says why a message did not arrive, without the secret part of the address', async () => {
   expect(await cluster.command(...argumentsOf(printed('demo', 'testReceivers')))).toMatchObject({
     code: 1,
-    stdout: `webhook 127.0.0.1:${closedPort}: ECONNREFUSED\n`,
+    stdout: expect.stringMatching(
+      new RegExp(
+        `^webhook 127.0.0.1:${closedPort}: ECONNREFUSED\nterminal 127.0.0.1:\\d+: node-1 has sent a test message\n$`,
+      ),
+    ) as string,
   });
+  await expect.poll(cluster.output).toContain('Test message from node-1');
 });
 
 it('a line in a text file becomes a metric that every node knows', async () => {

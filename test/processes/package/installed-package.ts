@@ -93,9 +93,10 @@ export async function expectLiveCluster(starling: string, env = environment): Pr
   if (hasQuic) await eventually('a connection uses QUIC', usesQuic, startDeadlineMs);
   await expectPage(url);
   expect((await run(folder, starling, ['verify', 'node-2'], env)).stdout).toMatch(/^node-2 .*: verified\n/);
-  expect(cluster.output()).toContain('In a second terminal: starling kill');
-  expect(cluster.output()).toContain('To break the shop: starling kill database');
-  expect(cluster.output()).not.toMatch(/Warning|npx/);
+  expect(cluster.output()).toContain('\n    starling status\n');
+  expect(cluster.output()).toContain('The shop runs as shop, app-1');
+  // The terminal also shows the real warnings of this machine, such as a full disk.
+  expect(cluster.output()).not.toMatch(/Warning: this computer|\wWarning|\) Warning|npx/);
   expect(await cluster.stop()).toBe(0);
   expect(readdirSync(folder)).toEqual(['.starling']);
   return folder;

@@ -98,7 +98,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await page.locator('[data-arrow="app-1 on node-3 needs database on node-5"]').waitFor({ state: 'attached' });
     await page.keyboard.press('p');
     await waitForText(page, 'node-row', /node-1\s+up \d.*\s[\d.]+%\s+[\d.]+%\s+[\d.]+%/s);
-    expect(await text(page, 'hint')).toMatch(/starling kill database.*starling kill node-6/s);
+    await waitForText(page, 'hint', /starling demo hang database.*starling demo kill node-6/s);
     await expectReadable(page);
     await page
       .locator('[data-check=shop]', { hasText: /[\d.]+ m?s\s*$|\d requests a minute/ })
@@ -172,7 +172,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await waitForText(page, 'chain', /^shop.*database\s+node-5, port \d+.*Cause: /s);
     await waitForText(page, 'changes-lane', /somebody announced "deploy 42" on node-5/);
     // The time of the message is unknown if its sender has only just joined, and a figure then names the delivery.
-    await waitForText(page, 'incidents', /sent by node-\d to webhook 127\.0\.0\.1/);
+    await waitForText(page, 'incidents', /sent by node-\d to .*webhook 127\.0\.0\.1/);
     const [{ sender = '' } = {}] = receiver.about('node-5', 'port-closed');
     expect(await text(page, 'incidents')).toContain(`sent by ${sender}`);
     await waitForText(page, 'chart', /^Failed probes of shop\s+failing\s+100/);

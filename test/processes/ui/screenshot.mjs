@@ -14,7 +14,7 @@ import { importTypeScript } from './import-typescript.mjs';
 
 /** Time for the rates, the connections and the charts to arrive. */
 const settleMs = 4_000;
-/** The nodes need this long to learn which waits are usual. */
+/** The nodes need this long to learn who calls whom. */
 const learningMs = 150_000;
 const root = join(import.meta.dirname, '..', '..', '..');
 
@@ -35,7 +35,8 @@ async function showDemo() {
   const command = (...args) => execFileSync(process.execPath, [program, ...args], { env });
   const demo = spawn(process.execPath, [program, 'demo', '--port', '8161', ...process.argv.slice(3)], { env });
   try {
-    for await (const text of demo.stdout.iterator({ destroyOnReturn: false })) if (text.includes('Open http')) break;
+    for await (const text of demo.stdout.iterator({ destroyOnReturn: false }))
+      if (text.includes('The nodes are ready')) break;
     await page.waitForTimeout(learningMs);
     await page.setViewportSize({ width: 1440, height: 900 });
     await page.goto('http://127.0.0.1:8161');

@@ -1,13 +1,19 @@
 <script setup lang="ts">
 /** The gateway's warning, or else its hint while nothing is wrong. Text between backticks is a command. */
 import { computed } from 'vue';
-import { printable } from '@starling/contract';
+import { learningSeconds, printable } from '@starling/contract';
+import { stateSeconds } from '../domain/network-view.js';
 import { useNetwork } from '../stores/network.js';
 
 const network = useNetwork();
+/** The hint of the demo invites a fault, which a node that has just started could not explain. */
+const hasLearned = computed(() => {
+  const shown = network.newest.value?.nodes.get(network.newest.value.asOf.node);
+  return shown !== undefined && stateSeconds(shown, network.nowMs.value) >= learningSeconds;
+});
 const parts = computed(() => {
   const isQuiet = network.presentFindings.value.length === 0 && network.status.value.detail === null;
-  const line = network.warning.value ?? (isQuiet ? network.hint.value : null);
+  const line = network.warning.value ?? (isQuiet && hasLearned.value ? network.hint.value : null);
   return line === null ? [] : printable(line).split('`');
 });
 </script>

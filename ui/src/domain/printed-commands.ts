@@ -28,6 +28,13 @@ const withOperatorKey = 'Run this where the operator key is:';
 const step =
   (lead: string, text: string): Steps =>
   () => [{ lead, text }];
+/** The web UI cannot tell whether a demo runs from a checkout, so it shows both forms of a command. */
+const inDemo =
+  (lead: string, text: string): Steps =>
+  () => [
+    { lead: `${lead} In a checkout, run:`, text: `npx ${text}` },
+    { lead: 'With the installed package, run:', text },
+  ];
 const nameIn = ({ name = '' }: CommandInput): string => (plainName.test(name) ? name : 'NAME');
 const onSender =
   (text: string): Steps =>
@@ -58,7 +65,7 @@ export const printedCommands = {
       'Each machine of the cluster gets Starling by itself. If a machine is not listed, see why its pod does not run:',
       'kubectl get pods --all-namespaces --selector app.kubernetes.io/name=starling --output wide',
     ),
-    demo: step('Run this in a second terminal (in a checkout, after npx):', 'starling demo add'),
+    demo: inDemo('Open a second terminal.', 'starling demo add'),
   },
   changeReceivers: {
     host: step(withOperatorKey, `starling receivers ${exampleReceiver}`),
@@ -77,13 +84,13 @@ export const printedCommands = {
       'Put these lines into your Helm values, and run helm upgrade:',
       `node:\n  notify:\n    addresses: ["${exampleReceiver}"]`,
     ),
-    demo: step('Start the demo again with:', `starling demo --notify ${exampleReceiver}`),
+    demo: inDemo('Stop the demo.', `starling demo --notify ${exampleReceiver}`),
   },
   testReceivers: {
     host: onSender('starling notify test'),
     compose: onSender('docker compose exec node starling notify test'),
     kubernetes: (input) => inPod('node', 'To send a test, run this:', 'starling notify test', input),
-    demo: step('To send a test, run this in a second terminal (in a checkout, after npx):', 'starling notify test'),
+    demo: inDemo('To send a test, open a second terminal.', 'starling notify test'),
   },
   // A demo has no token.
   signIn: {

@@ -17,6 +17,7 @@ import {
   waitUntilListening,
 } from './demo-shop.js';
 import { freePorts, portErrorCode } from './free-ports.js';
+import { faultOfShop } from './screens.js';
 import { ServiceProcess } from './service-process.js';
 import { waitForSpareCpu } from './spare-cpu.js';
 import type { ClusterPaths } from './cluster-paths.js';
@@ -38,6 +39,8 @@ export interface ClusterOptions {
   readonly isDemo?: boolean;
   /** Where people are notified (STARLING_NOTIFY); may be empty. */
   readonly notify: string;
+  /** The address of the receiver that prints the messages in the terminal of the cluster. */
+  readonly terminalAddress?: string;
 }
 
 interface Ports {
@@ -135,6 +138,11 @@ export class LocalCluster {
     return `http://127.0.0.1:${this.options.port}`;
   }
 
+  /** The policy file that commands may edit; null if the cluster has no policy of its own. */
+  get policyFile(): string | null {
+    return this.shop.length === 0 ? null : this.#paths.demoPolicy;
+  }
+
   /** The nodes in the order of their start, without the gateway and the shop. */
   nodes(): ServiceProcess[] {
     return [...this.#members.values()].filter((member) => this.#ports.has(member.name));
@@ -229,7 +237,7 @@ export class LocalCluster {
     mkdirSync(this.#paths.metricsOf(name), { recursive: true });
     for (const file of filesOfOneRun) rmSync(join(this.#paths.dataOf(name), file), { force: true });
     const service = this.#serviceOf(name);
-    const policy = this.shop.length === 0 ? this.options.policy : this.#paths.demoPolicy;
+    const policy = this.policyFile ?? this.options.policy;
     return this.#createProcess(name, this.#paths.nodeProgram, {
       STARLING_CLUSTER: localClusterName,
       STARLING_NAME: name,
@@ -258,11 +266,24 @@ export class LocalCluster {
           }),
       STARLING_INSTALLATION: 'demo',
       STARLING_CHECKS_TRIALS: String(this.options.isDemo === true),
-      STARLING_NOTIFY: this.options.notify,
+      ...this.#notificationSettingsOf(index),
       STARLING_NOTIFY_PAGE_URL: `http://127.0.0.1:${this.options.port}/`,
       ...(policy !== undefined && { STARLING_POLICY: policy }),
       ...(this.options.rules !== null && { STARLING_RULES: this.options.rules }),
     });
+  }
+
+  /** All senders get the same receivers. The first nodes of a large cluster are enough to reach the terminal. */
+  #notificationSettingsOf(index: number): Record<string, string> {
+    const { notify, terminalAddress, nodes } = this.options;
+    if (terminalAddress === undefined || (notify === '' && index >= countFirstNodes(nodes)))
+      return { STARLING_NOTIFY: notify };
+    const withoutProxy = process.env['no_proxy'] ?? process.env['NO_PROXY'] ?? '';
+    return {
+      STARLING_NOTIFY: `${notify}\n${terminalAddress}`,
+      // A proxy cannot reach the terminal.
+      no_proxy: withoutProxy === '*' ? withoutProxy : `${withoutProxy},127.0.0.1`,
+    };
   }
 
   async #gateway(metricsPort: number): Promise<ServiceProcess> {
@@ -271,16 +292,15 @@ export class LocalCluster {
       uri: `spiffe://${localClusterName}/gateway/local`,
       days: leafDays,
     });
-    const kill = `${commandName()} kill`;
-    const serviceHint =
-      this.shop.length === 0 ? '' : `\`${commandName()} demo hang database\`, \`${kill} database\` or `;
+    const faults = [faultOfShop(this.shop) ?? [], `demo kill node-${this.options.nodes}`].flat();
+    const commands = faults.map((fault) => `\`${commandName()} ${fault}\``).join(' or ');
     return this.#createProcess(gatewayName, this.#paths.gatewayProgram, {
       STARLING_CLUSTER: localClusterName,
       STARLING_GATEWAY_LISTEN: `127.0.0.1:${this.options.port}`,
       STARLING_GATEWAY_TARGETS: this.nodes()
         .map(({ name }) => this.#targetOf(name))
         .join(','),
-      STARLING_GATEWAY_HINT: `Try it: run ${serviceHint}\`${kill} node-${this.options.nodes}\` in a second terminal, and watch this page.`,
+      STARLING_GATEWAY_HINT: `Try it: run ${commands} in a second terminal, and watch this page.`,
       ...(this.#editor && { STARLING_GATEWAY_POLICY_EDITOR: this.#editor.path }),
       STARLING_GATEWAY_TARGETS_FILE: this.#paths.targets,
       STARLING_CERTIFICATE_DIR: directory,

@@ -1,16 +1,21 @@
 /** `starling cluster`: runs a local cluster until Ctrl+C. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { headlineOf, healthCheckHeader, paths as apiPaths, type NodesResponse, printable } from '@starling/contract';
+import {
+  healthCheckHeader,
+  learningSeconds,
+  paths as apiPaths,
+  type NodesResponse,
+  printable,
+} from '@starling/contract';
 import { requestGateway } from '../gateway-client.js';
-import { commandName } from '../installation.js';
-import { timeOf } from '../terminal.js';
 import { commandExitCodes } from '../usage.js';
-import { isLargeCluster } from './capacity.js';
-import { clusterPaths } from './cluster-paths.js';
+import { type ClusterPaths, clusterPaths } from './cluster-paths.js';
 import { requireNoCluster, serveControl } from './control.js';
 import { type ClusterOptions, LocalCluster } from './local-cluster.js';
 import { executeCommand } from './run-control.js';
+import { describeInvitation, describeWelcome } from './screens.js';
 import { waitForSpareCpu } from './spare-cpu.js';
+import { openTerminalReceiver } from './terminal-receiver.js';
 
 export const maxInitialNodes = 100;
 /** The cluster stops if all its nodes end in this way, because no command can repair their settings. */
@@ -31,6 +36,15 @@ const signalExitCodes = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
 export async function runCluster(options: ClusterOptions): Promise<number> {
   const paths = clusterPaths();
   await requireNoCluster(paths.control);
+  const terminal = await openTerminalReceiver((lines) => print(`\n${lines.join('\n')}`));
+  try {
+    return await runUntilStopped({ ...options, terminalAddress: terminal.address }, paths);
+  } finally {
+    terminal.close();
+  }
+}
+
+async function runUntilStopped(options: ClusterOptions, paths: ClusterPaths): Promise<number> {
   const stopping = new AbortController();
   const shownReasons = new Set(['']);
   let exitCode: number = commandExitCodes.done;
@@ -60,7 +74,8 @@ export async function runCluster(options: ClusterOptions): Promise<number> {
     await cluster.startRemainingNodes(stopping.signal, (started) => {
       if (started % 5 === 0) print(`${started} of ${options.nodes} nodes have started.`);
     });
-    await reportStatus(cluster, stopping.signal);
+    await guideUser(cluster, stopping.signal);
+    if (!stopping.signal.aborted) await new Promise((resolve) => stopping.signal.addEventListener('abort', resolve));
     print('Stopping ...');
   } finally {
     await closeControl();
@@ -109,52 +124,51 @@ async function warmUpApis(cluster: LocalCluster, signal: AbortSignal): Promise<v
   }
 }
 
-/** Prints the status of the cluster whenever it changes, until the signal. */
-async function reportStatus(cluster: LocalCluster, signal: AbortSignal): Promise<void> {
+/** Prints the progress of the start, then the address of the web UI, and at last the faults to try. */
+async function guideUser(cluster: LocalCluster, signal: AbortSignal): Promise<void> {
+  await waitForAllNodes(cluster, signal);
+  if (!signal.aborted) await warmUpApis(cluster, signal);
+  if (!signal.aborted) print(describeWelcome(cluster.url, cluster.shop));
+  await pollStatus(cluster, signal, hasLearned);
+  if (!signal.aborted) print(describeInvitation(cluster.shop, `node-${cluster.options.nodes}`));
+}
+
+/** The node that answers has started together with the nodes of the shop. The hint of the web UI waits for the same time. */
+function hasLearned(status: NodesResponse | null): boolean {
+  const answering = status?.nodes.find(({ id }) => id === status.asOf.node);
+  return (answering?.stateSinceSeconds ?? 0) >= learningSeconds;
+}
+
+async function waitForAllNodes(cluster: LocalCluster, signal: AbortSignal): Promise<void> {
   const { nodes } = cluster.options;
-  const startedAtMs = performance.now();
-  let last = '';
-  let isComplete = false;
-  let isLate = false;
-  while (!signal.aborted) {
-    const status = await readGateway<NodesResponse>(`${cluster.url}${apiPaths.nodes}?deprecated=false`);
+  let warnAtMs = performance.now() + slowStartMs;
+  let shownCount = 0;
+  await pollStatus(cluster, signal, (status) => {
+    const alive = status?.counts.alive ?? shownCount;
+    if (alive !== shownCount) print(`${alive} of ${nodes} machines report.`);
+    shownCount = alive;
     // A user may stop or add a node during a long start.
     const expected = cluster.nodes().filter(({ state }) => state === 'running' || state === 'ended').length;
-    const haveAllJoined = isComplete || (status !== null && status.counts.alive >= expected);
-    const line = status === null ? last : lineOf(status, haveAllJoined ? null : nodes);
-    if (line !== last) print(line);
-    last = line;
-    if (haveAllJoined && !isComplete) {
-      isComplete = true;
-      if (isLargeCluster(nodes)) await warmUpApis(cluster, signal);
-      if (signal.aborted) return;
-      const services = cluster.shop.map(({ name, node }) => (node === null ? name : `${name} on ${node}`));
-      const shopHint = `The shop runs as ${services.join(', ')}.
-To break the shop: ${commandName()} kill database | start database | checks
-To watch an investigation: ${commandName()} demo hang database | demo fail database | demo repair database\n`;
-      print(`
-Open ${cluster.url}
-In a second terminal: ${commandName()} kill node-${nodes} | start node-${nodes} | add | status | help
-${services.length === 0 ? '' : shopHint}Ctrl+C stops the cluster.
-`);
-    }
-    if (!isComplete && !isLate && performance.now() - startedAtMs > slowStartMs) {
-      isLate = true;
+    if (status !== null && alive >= expected) return true;
+    if (performance.now() > warnAtMs) {
+      warnAtMs = Number.POSITIVE_INFINITY;
       const running = cluster.nodes().filter(({ state }) => state === 'running').length;
       print(`Some nodes have not joined after a minute. ${running} of ${nodes} processes are running. See the logs.`);
     }
-    await sleep(Math.max(pollIntervalMs, pollMsPerNode * nodes), undefined, { signal }).catch(() => undefined);
-  }
+    return false;
+  });
 }
 
-/**
- * `expected`: how many nodes are starting; the headline would take the nodes that have joined for the whole network.
- */
-function lineOf(status: NodesResponse, expected: number | null): string {
-  if (expected !== null) return `${status.counts.alive} of ${expected} machines report.`;
-  // A check has no result in the first seconds of its probers, which is not worth a line.
-  const findings = (status.findings ?? []).filter(({ cause, isQuiet }) => cause !== 'check-unknown' || !isQuiet);
-  return headlineOf(status.nodes, findings, (iso) => timeOf(iso, status.asOf.time));
+/** Reads the status of the cluster again and again, until `isDone` returns true or the signal aborts. */
+async function pollStatus(
+  cluster: LocalCluster,
+  signal: AbortSignal,
+  isDone: (status: NodesResponse | null) => boolean,
+): Promise<void> {
+  const intervalMs = Math.max(pollIntervalMs, pollMsPerNode * cluster.options.nodes);
+  const url = `${cluster.url}${apiPaths.nodes}?deprecated=false`;
+  while (!signal.aborted && !isDone(await readGateway<NodesResponse>(url)))
+    await sleep(intervalMs, undefined, { signal }).catch(() => undefined);
 }
 
 /** Null while the gateway or its node does not answer. */

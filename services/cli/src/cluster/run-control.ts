@@ -4,6 +4,7 @@ import { clusterPaths } from './cluster-paths.js';
 import { sendControlRequest, type ControlResponse, type ControlRequest } from './control.js';
 import type { ShopFault } from './demo-shop.js';
 import type { LocalCluster } from './local-cluster.js';
+import { describeCommands } from './screens.js';
 import type { ServiceProcess } from './service-process.js';
 
 interface NodeCommand {
@@ -12,30 +13,31 @@ interface NodeCommand {
   /** For the answer; the actual state may already have been changed by the next command. */
   readonly to: ServiceProcess['state'];
   readonly run: (node: ServiceProcess) => Promise<void> | void;
+  /** The command that undoes this command. */
+  readonly undo?: string;
 }
 
 const stopTimeoutMs = 5_000;
 
 const nodeCommands: ReadonlyMap<string, NodeCommand> = new Map(
   Object.entries<NodeCommand>({
-    kill: { from: ['running', 'paused'], to: 'killed', run: (node) => node.kill() },
-    stop: { from: ['running', 'paused'], to: 'stopped', run: (node) => node.stop(stopTimeoutMs) },
+    kill: { from: ['running', 'paused'], to: 'killed', run: (node) => node.kill(), undo: 'start' },
+    stop: { from: ['running', 'paused'], to: 'stopped', run: (node) => node.stop(stopTimeoutMs), undo: 'start' },
     start: { from: ['killed', 'stopped', 'ended'], to: 'running', run: (node) => node.start() },
-    pause: { from: ['running'], to: 'paused', run: (node) => node.pause() },
+    pause: { from: ['running'], to: 'paused', run: (node) => node.pause(), undo: 'resume' },
     resume: { from: ['paused'], to: 'running', run: (node) => node.resume() },
   }),
 );
 
-const learningNote = 'The nodes can name the cause once the demo has run for three minutes.';
 const faultCommands: ReadonlyMap<string, { readonly fault: ShopFault | null; readonly result: string }> = new Map([
-  ['hang', { fault: 'hang', result: `runs, but answers no request. ${learningNote}` }],
-  ['fail', { fault: 'fail', result: `answers with errors. ${learningNote}` }],
+  ['hang', { fault: 'hang', result: 'runs, but answers no request.' }],
+  ['fail', { fault: 'fail', result: 'answers with errors.' }],
   [
     'break-checkout',
     {
       fault: 'checkout',
       result:
-        'fails only the checkout, so the checks keep passing. The real requests show the fault within three minutes, once the demo has run for four.',
+        'fails only the checkout, so the checks keep passing. The real requests show the fault within three minutes.',
     },
   ],
   ['repair', { fault: null, result: 'neither hangs nor fails any more.' }],
@@ -58,6 +60,7 @@ export async function runControl(command: string, node: string | null): Promise<
 export async function executeCommand(cluster: LocalCluster, request: ControlRequest): Promise<ControlResponse> {
   const { url } = cluster;
   if (request.command === 'where') return { ok: true, text: url, url };
+  if (request.command === 'policy-file') return { ok: true, text: cluster.policyFile ?? '', url };
   if (request.command === 'add')
     return { ok: true, text: `${await cluster.add()} is starting. The page will list it in a moment.`, url };
   const services = cluster.shop.map(({ name }) => name);
@@ -67,7 +70,8 @@ export async function executeCommand(cluster: LocalCluster, request: ControlRequ
   if (faultCommand !== undefined) {
     if (!services.includes(wanted)) return { ok: false, text: `There is no service "${wanted}".${servicesHint}` };
     cluster.setFault(wanted, faultCommand.fault);
-    return { ok: true, text: `${wanted} ${faultCommand.result}`, url };
+    const undo = faultCommand.fault === null ? undefined : 'repair';
+    return { ok: true, text: withUndo(`${wanted} ${faultCommand.result}`, undo, wanted), url };
   }
   const command = nodeCommands.get(request.command);
   if (command === undefined) return { ok: false, text: `Unknown command: ${request.command}` };
@@ -81,5 +85,9 @@ export async function executeCommand(cluster: LocalCluster, request: ControlRequ
       text: `Cannot ${request.command} ${node.name}: it is ${node.state === command.to ? 'already ' : ''}${node.state}.`,
     };
   await command.run(node);
-  return { ok: true, text: `${node.name} is ${command.to}.`, url };
+  return { ok: true, text: withUndo(`${node.name} is ${command.to}.`, command.undo, node.name), url };
+}
+
+function withUndo(result: string, undo: string | undefined, member: string): string {
+  return undo === undefined ? result : `${result}\n${describeCommands('To undo that, run:', `demo ${undo} ${member}`)}`;
 }

@@ -59,7 +59,7 @@ describe('ServiceProcess', () => {
     const started = executeCommand(cluster, { command: 'start', node: 'node-3' });
     writeFileSync(join(folder, 'go'), '');
     expect([await stopped, await started].map(({ text }) => text)).toEqual([
-      'node-3 is stopped.',
+      expect.stringMatching(/^node-3 is stopped\.\n[^]* starling demo start node-3\n$/),
       'node-3 is running.',
     ]);
     await eventually('it runs again', () => runs() === 2);

@@ -25,10 +25,8 @@ import { defineCommand } from '../command.js';
 import { fetchFrom } from '../gateway-client.js';
 import { OperatorFolder } from '../hosts/operator-folder.js';
 import { commandName } from '../installation.js';
-import { describeDifference } from '../policy/difference.js';
-import { type EditFlags, editFlags, editPolicy, savePolicyFile } from '../policy/editing.js';
+import { type EditFlags, editFlags, editPolicy, editUnsignedFile } from '../policy/editing.js';
 import { applyEdit } from '../policy/editor.js';
-import { readPolicyFile } from '../policy/policy-file.js';
 import { formatTable } from '../table.js';
 import { linePrinter, printResult } from '../terminal.js';
 import { CommandError, commandExitCodes, UsageError } from '../usage.js';
@@ -191,12 +189,7 @@ async function makeEdit(
     print(edit.action === 'mute' ? linesOfEdit(edit, section).map((line) => `+ ${line}`) : [`- ${edit.name}`]);
     print(dryRunLines);
   } else {
-    const original = await readPolicyFile(file);
-    const edited = await applyEdit(original, edit, versions);
-    if (!edited.ok) throw new CommandError(`Nothing was changed: ${printable(edited.reason)}.`);
-    if (!isDryRun) savePolicyFile(file, edited.value);
-    print(describeDifference(original.text, edited.value.text));
-    print(isDryRun ? dryRunLines : [`${file} is changed. It takes effect on each node that reads this file.`]);
+    await editUnsignedFile(file, flags, (policy) => applyEdit(policy, edit, versions));
   }
   printResult(json, { edit }, '');
   return commandExitCodes.done;

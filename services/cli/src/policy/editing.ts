@@ -11,12 +11,16 @@ import {
 } from '@starling/features/policy';
 import type { Result } from '@starling/gossip/format';
 import type { ApiClient } from '../api-client.js';
+import { clusterPaths } from '../cluster/cluster-paths.js';
+import { sendControlRequest } from '../cluster/control.js';
 import type { Values } from '../command.js';
 import { editedBytes, editTextFile } from '../edited-file.js';
 import { OperatorFolder } from '../hosts/operator-folder.js';
 import { verifiedEntries } from '../signed-entries.js';
-import { CommandError } from '../usage.js';
+import { linePrinter, printResult } from '../terminal.js';
+import { CommandError, commandExitCodes } from '../usage.js';
 import { applyFlags, applyPolicy, policyFileError } from './applying.js';
+import { describeDifference } from './difference.js';
 import { readPolicyFile } from './policy-file.js';
 import { planFile } from './removed-items.js';
 
@@ -34,7 +38,12 @@ export async function editPolicy(
   edit: (policy: Policy) => Promise<Result<Policy>>,
 ): Promise<number> {
   const before = await api.ask('getPolicy');
-  if (file === undefined && before.source === 'file') throw policyFileError(before);
+  if (before.source === 'file') {
+    const nodesFile = file ?? (await demoPolicyFile(api, before));
+    if (nodesFile === null) throw policyFileError(before);
+    // A dry run with a given file also lists the doubts about that file.
+    if (file === undefined || !flags['dry-run']) return editFileOfNodes(nodesFile, flags, edit);
+  }
   const folder = new OperatorFolder(flags.dir);
   const original = file === undefined ? await signedPolicy(before, folder) : await readPolicyFile(file);
   const edited = await edit(original);
@@ -49,6 +58,45 @@ export async function editPolicy(
   const exitCode = await applyPolicy(planned, api, before, flags);
   if (file !== undefined && !flags['dry-run']) savePolicyFile(file, edited.value);
   return exitCode;
+}
+
+/** Returns the policy file of the demo in this folder, if that demo has given the answer. */
+async function demoPolicyFile(api: ApiClient, { installation }: PolicyResponse): Promise<string | null> {
+  if (installation !== 'demo') return null;
+  const answer = await sendControlRequest(clusterPaths().control, { command: 'policy-file', node: null }).catch(
+    () => null,
+  );
+  return answer?.ok === true && answer.url === api.url && answer.text !== '' ? answer.text : null;
+}
+
+async function editFileOfNodes(
+  file: string,
+  flags: Pick<EditFlags, 'json' | 'dry-run'>,
+  edit: (policy: Policy) => Promise<Result<Policy>>,
+): Promise<number> {
+  printResult(flags.json, { difference: await editUnsignedFile(file, flags, edit) }, '');
+  return commandExitCodes.done;
+}
+
+/**
+ * Edits a policy file that the nodes read themselves, and prints and returns the difference.
+ * @throws CommandError
+ */
+export async function editUnsignedFile(
+  file: string,
+  { json, 'dry-run': isDryRun }: Pick<EditFlags, 'json' | 'dry-run'>,
+  edit: (policy: Policy) => Promise<Result<Policy>>,
+): Promise<string[]> {
+  const original = await readPolicyFile(file);
+  const edited = await edit(original);
+  if (!edited.ok) throw new CommandError(`Nothing was changed: ${printable(edited.reason)}.`);
+  if (!isDryRun) savePolicyFile(file, edited.value);
+  const difference = describeDifference(original.text, edited.value.text);
+  const outcome = isDryRun
+    ? 'Nothing was changed, because of --dry-run.'
+    : `${file} is changed. It takes effect on each node that reads this file.`;
+  for (const line of [...difference, outcome]) linePrinter(json)(printable(line));
+  return difference;
 }
 
 /** A file that lacks only the permission can still be replaced through its folder. @throws CommandError */
