@@ -10,11 +10,11 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
-import { fail, requireBuild, requirePackages, requireNode, root, step } from '../services/cli/setup.mjs';
+import { fail, requireBuild, requirePackages, requireNode, root, step as runOrExit } from '../services/cli/setup.mjs';
 import { isExpectedSkip, stages } from './stages.mjs';
 import { filesOf } from './support/stage-files.mjs';
 import { Tally } from './support/tally.mjs';
-import { canHaveCluster, closeCluster, openCluster } from './support/test-cluster.mjs';
+import { canHaveCluster, closeCluster, isClusterGiven, openCluster } from './support/test-cluster.mjs';
 import { describeMissingTool, missingTools } from './support/tools.mjs';
 
 const flag = /** @type {const} */ ({ type: 'boolean' });
@@ -36,7 +36,7 @@ const installation = once(spawn(process.execPath, [toolScript, ...missingTools(t
 requirePackages();
 requireBuild();
 const compiler = join(root, 'node_modules', '@typescript', 'native', 'bin', 'tsc');
-step('Building the simulator', process.execPath, [compiler, '-b', 'test/protocol/simulator']);
+runOrExit('Building the simulator', process.execPath, [compiler, '-b', 'test/protocol/simulator']);
 process.env['STARLING_TEST_COMPILED'] = '1';
 await installation;
 
@@ -49,16 +49,17 @@ process.stdout.write(`${lines.join('\n')}\n`);
 process.exitCode = tally.failed === 0 ? 0 : 1;
 
 /** @param {import('./stages.mjs').Stage} stage */
-async function runStage({ name, checks = {}, cluster, steps }) {
+async function runStage({ name, checks = {}, cluster, needsOwnCluster, steps }) {
   await runChecks(Object.entries(checks));
   if (cluster === undefined) {
-    for (const next of steps) await runStep(next, next.hasOwnNetwork ? networkNamespace() : []);
+    for (const step of steps) await runStep(step, step.hasOwnNetwork ? networkNamespace() : []);
     return;
   }
   if (!canHaveCluster) return tally.skip(name, 'STARLING_TEST_KUBECONFIG names no cluster (CONTRIBUTING.md)');
+  if (needsOwnCluster && isClusterGiven) return tally.skip(name, 'only STARLING_TEST_CLUSTER can make its cluster');
   try {
     const inCluster = openCluster(cluster);
-    for (const next of steps) await runStep(next, inCluster);
+    for (const step of steps) await runStep(step, inCluster);
   } catch (error) {
     tally.fail(`${name}: ${error instanceof Error ? error.message : String(error)}`);
   } finally {
@@ -92,11 +93,11 @@ async function runCheck(title, args) {
 
 /**
  * Runs the files of a step in one run of vitest.
- * @param {import('./stages.mjs').Step} next
+ * @param {import('./stages.mjs').Step} step
  * @param {readonly string[]} prefix the command that vitest runs in
  */
-async function runStep(next, prefix) {
-  const files = filesOf(next);
+async function runStep(step, prefix) {
+  const files = filesOf(step);
   const reportFile = join(resultsFolder, `report-${process.pid}.json`);
   const cpuLog = join(resultsFolder, `cpu-time-${process.pid}.jsonl`);
   const [command = '', ...args] = [
@@ -104,13 +105,13 @@ async function runStep(next, prefix) {
     process.execPath,
     join(root, 'node_modules', 'vitest', 'vitest.mjs'),
     'run',
-    `--maxWorkers=${next.workers ?? availableParallelism()}`,
+    `--maxWorkers=${step.workers ?? availableParallelism()}`,
     '--reporter=default',
     '--reporter=json',
     `--outputFile.json=${reportFile}`,
     ...files.map((file) => join(root, file)),
   ];
-  const env = { ...next.env, ...process.env, STARLING_TEST_CPU_LOG: cpuLog };
+  const env = { ...process.env, ...step.env, STARLING_TEST_CPU_LOG: cpuLog };
   const [code] = await once(spawn(command, args, { cwd: root, env, stdio: ['ignore', 'inherit', 'inherit'] }), 'close');
   const { testResults = [] } = JSON.parse(takeFile(reportFile) || '{}');
   printDurations(testResults, takeFile(cpuLog));

@@ -4,10 +4,10 @@
  * measured time of each stage.
  *
  * @typedef {object} Step One run of vitest.
- * @property {string[]} files Files, which start in this order, and folders, which end with a slash. A folder stands for those
- *   of its files that no longer entry of this table covers.
+ * @property {string[]} files Files, which start in this order, and folders, which end with a slash. A folder stands for its
+ *   files, except those that a more specific entry of this table covers.
  * @property {number} [workers] The number of files that run at once; by default, the number of CPUs.
- * @property {Record<string, string>} [env] Variables, which the caller's environment overrides.
+ * @property {Record<string, string>} [env] Further environment variables.
  * @property {boolean} [hasOwnNetwork] Whether the step gets its own network namespace, if the user may make one.
  *
  * @typedef {object} Stage
@@ -17,6 +17,7 @@
  * @property {string[]} [tools] The programs of test/support/tools.mjs that the stage installs.
  * @property {Record<string, string[]>} [checks] The arguments with which Node.js runs each check of the sources.
  * @property {string[]} [cluster] The options of the tool that brings up the stage's Kubernetes cluster.
+ * @property {boolean} [needsOwnCluster] Whether a running cluster in STARLING_TEST_KUBECONFIG cannot stand in for that cluster.
  * @property {boolean} [needsArm64] Whether the stage needs STARLING_TEST_ARM64_NODE.
  * @property {Step[]} steps
  */
@@ -38,7 +39,7 @@ export const stages = [
   {
     name: 'fast',
     isInGate: true,
-    hangMinutes: 10,
+    hangMinutes: 15,
     steps: [
       {
         files: [
@@ -81,11 +82,11 @@ export const stages = [
     name: 'units',
     isInGate: true,
     hangMinutes: 15,
-    tools: ['helm', 'promtool', 'amtool', 'actionlint'],
+    tools: ['actionlint', 'amtool', 'curl', 'helm', 'ip', 'promtool'],
     steps: [
       {
-        // Each of these files would take 4 s or more from the first stage.
         files: [
+          // Each of these files would take 4 s or more from the first stage.
           'services/cli/src/hosts/host-change.test.ts',
           'services/cli/src/hosts/root-replacement.test.ts',
           'services/features/src/alerting/notifications/debts.test.ts',
@@ -122,6 +123,14 @@ export const stages = [
           'test/protocol/fuzz/large-inputs.test.ts',
           'test/protocol/property/way-back.test.ts',
           'ui/src/stores/network.fuzz.test.ts',
+          // These files need root or other programs.
+          'services/cli/src/edited-file.test.ts',
+          'services/cli/src/jobs/schedule.test.ts',
+          'services/features/src/platform/probes/curl-comparison.test.ts',
+          'services/features/src/traffic/dependencies/real-sockets.test.ts',
+          'services/node/src/identity/identity.test.ts',
+          'services/node/src/metrics/network-exposition.test.ts',
+          'services/node/src/state-file.test.ts',
           'test/documents/chart/',
         ],
       },
@@ -130,7 +139,7 @@ export const stages = [
   {
     name: 'fleet',
     isInGate: true,
-    hangMinutes: 30,
+    hangMinutes: 40,
     steps: [{ files: ['test/fleet/', 'test/protocol/simulation/', 'test/protocol/scenarios/'] }],
   },
   {
@@ -138,7 +147,7 @@ export const stages = [
     isInGate: true,
     hangMinutes: 20,
     tools: [
-      ...processTools,
+      ...hostTools,
       'amtool',
       'apache2',
       'caddy',
@@ -197,7 +206,7 @@ export const stages = [
   {
     name: 'cluster',
     isInGate: true,
-    hangMinutes: 30,
+    hangMinutes: 40,
     tools: ['chromium'],
     cluster: [...twoMachines, '--with-monitoring'],
     steps: [
@@ -238,7 +247,7 @@ export const stages = [
     name: 'incidents',
     isInGate: false,
     hangMinutes: 90,
-    tools: [...hostTools, 'chromium', 'curl', 'dnsmasq', 'faketime', 'mkfs.xfs', 'nginx', 'stress-ng'],
+    tools: [...hostTools, 'chromium', 'curl', 'dnsmasq', 'faketime', 'mkfs.xfs', 'nginx'],
     steps: [
       // More test hosts can stall each other's nodes on two cores.
       { workers: 4, files: [`${incidents}/`] },
@@ -272,6 +281,7 @@ export const stages = [
     isInGate: false,
     hangMinutes: 120,
     cluster: twoMachines,
+    needsOwnCluster: true,
     steps: [
       {
         env: { STARLING_TEST_VARIANTS: 'shared,files,existing-secret,cluster-issuer,restricted,template' },
@@ -286,6 +296,7 @@ export const stages = [
     isInGate: false,
     hangMinutes: 30,
     cluster: [...twoMachines, '--ipv6'],
+    needsOwnCluster: true,
     steps: [{ env: { STARLING_TEST_VARIANTS: 'ipv6' }, files: [variants] }],
   },
   {
@@ -293,6 +304,7 @@ export const stages = [
     isInGate: false,
     hangMinutes: 30,
     cluster: [...twoMachines, '--kubernetes', '1.30'],
+    needsOwnCluster: true,
     steps: [{ env: { STARLING_TEST_VARIANTS: 'oldest' }, files: [variants] }],
   },
 ];

@@ -1,6 +1,6 @@
 /**
- * How often random tests repeat themselves. `npm test` tests every behaviour with a quarter of the cases, and
- * `npm test -- --thorough` with all cases. The seeds are fixed, so the short run tries the first cases of the thorough run.
+ * How often random tests repeat themselves. They try a quarter of their cases, and all cases
+ * with the option `--thorough`. The seeds are fixed, so the short run tries the first cases of the thorough run.
  * Some tests of real nodes also start a larger network in the thorough run.
  */
 export const isThorough = process.env['STARLING_TEST_THOROUGH'] === '1';

@@ -23,7 +23,7 @@ export function findTestFiles(folder = '') {
 }
 
 /**
- * Returns the files that a step runs. A folder stands for those of its files that no longer entry of the table covers.
+ * Returns the files that a step runs. A folder stands for its files, except those that a more specific entry covers.
  * @param {import('../stages.mjs').Step} step
  * @returns {string[]}
  */

@@ -10,6 +10,10 @@ it('the stages run every test file that exists, and name no other file', () => {
   expect([...staged].sort()).toEqual(findTestFiles().sort());
 });
 
+it('each step has a file, since vitest runs all files if it gets none', () => {
+  expect(stages.flatMap(({ steps }) => steps).filter((step) => filesOf(step).length === 0)).toEqual([]);
+});
+
 it('a file runs a second time only with other variables', () => {
   const runs = stages.flatMap(({ steps }) =>
     steps.flatMap((step) => filesOf(step).map((file) => `${file} ${JSON.stringify(step.env)}`)),

@@ -1,14 +1,16 @@
 /**
  * The disposable Kubernetes cluster of a stage. STARLING_TEST_KUBECONFIG names any running cluster with cert-manager.
- * Otherwise STARLING_TEST_CLUSTER names a tool that brings a cluster up and down, and can break its machines.
+ * Otherwise STARLING_TEST_CLUSTER names a tool with the verbs `up`, `down`, `build` (an image), `run` (a command in reach
+ * of the cluster) and `machine` (start, stop or enter a machine).
  */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 
 const buildScript = join(import.meta.dirname, '..', 'hosts', 'kubernetes', 'build-images.sh');
-const { STARLING_TEST_KUBECONFIG: kubeconfig, STARLING_TEST_CLUSTER: tool } = process.env;
+const { STARLING_TEST_KUBECONFIG: kubeconfig = '', STARLING_TEST_CLUSTER: tool = '' } = process.env;
 
-export const canHaveCluster = kubeconfig !== undefined || tool !== undefined;
+export const isClusterGiven = kubeconfig !== '';
+export const canHaveCluster = isClusterGiven || tool !== '';
 
 /**
  * Provides a cluster that has the images of this checkout. Returns the words that run a command in reach of that cluster.
@@ -17,12 +19,12 @@ export const canHaveCluster = kubeconfig !== undefined || tool !== undefined;
  * @throws if the cluster or the images cannot be had
  */
 export function openCluster(options) {
-  if (kubeconfig !== undefined) {
+  if (isClusterGiven) {
     process.env['KUBECONFIG'] = kubeconfig;
     delete process.env['STARLING_TEST_CLUSTER'];
   } else {
     process.once('exit', closeCluster);
-    runQuietly('Starting the cluster', tool ?? '', ['up', ...options]);
+    runQuietly('Starting the cluster', tool, ['up', ...options]);
   }
   runQuietly('Looking for cert-manager', ...inCluster(['kubectl', 'get', 'crd', 'certificates.cert-manager.io']));
   runQuietly('Building and loading the images', buildScript, []);
@@ -32,7 +34,7 @@ export function openCluster(options) {
 /** Ends the cluster if the tool has started it. */
 export function closeCluster() {
   process.off('exit', closeCluster);
-  if (kubeconfig === undefined) spawnSync(tool ?? '', ['down'], { stdio: 'inherit' });
+  if (!isClusterGiven) spawnSync(tool, ['down'], { stdio: 'inherit' });
 }
 
 /**
@@ -40,7 +42,7 @@ export function closeCluster() {
  * @returns {[string, string[]]}
  */
 function inCluster(command) {
-  return kubeconfig === undefined ? [tool ?? '', ['run', '--', ...command]] : ['env', [...command]];
+  return isClusterGiven ? ['env', [...command]] : [tool, ['run', '--', ...command]];
 }
 
 /**

@@ -14,6 +14,8 @@ import { backendUrl, closeSite, openSite, setSite, siteNamespaces } from './supp
 import { chosenVariants, variants } from './support/story-variants.js';
 
 const hasTool = machinesSkipReason === '';
+const unknown = chosenVariants.find((name) => !Object.hasOwn(variants, name));
+if (unknown !== undefined) throw new Error(`There is no variant ${unknown}. Choose from: ${Object.keys(variants).join()}`);
 const stories = Object.entries(variants)
   .filter(([name]) => chosenVariants.includes(name))
   .map(([name, variant]) => ({ name, variant, starling: new StoryRelease(name) }));
@@ -62,7 +64,7 @@ async function isReached({ namespace }: StoryRelease, service: string, path: str
   return (await run('kubectl', ['get', '--raw', url, '--request-timeout=5s'])).status === 0;
 }
 
-describe.skipIf(stories.length === 0)('the variants of the chart', () => {
+describe('the variants of the chart', () => {
   // Other tests break and remove the other machines.
   beforeAll(() => openSite(hasTool ? { nodeSelector: { 'kubernetes.io/hostname': 'node-1' } } : {}));
   afterAll(async () => {
