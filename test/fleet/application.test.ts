@@ -1,6 +1,6 @@
 /** The faults of an application on Kubernetes, with all default times: each outage is one incident, with its cause first. */
 import { expect, it } from 'vitest';
-import { isThorough } from '../support/repetitions.js';
+import { runsEverything } from '../support/repetitions.js';
 import { playFault } from './rig/circumstances.js';
 import { MadeUpCluster } from './rig/cluster.js';
 import type { Duration } from './rig/time.js';
@@ -108,7 +108,7 @@ it.each(faults)('one incident names the cause if %s (with a check: %s)', async (
     new RegExp(`^[\\w ,:]+: (?:\\S+ is down, (?:probably )?because )?${message.source}`, message.flags),
   );
   expect(texts.length, fleet.describe()).toBeLessThanOrEqual(isChecked ? 2 : 1);
-  await fleet.run(isThorough ? '10m' : '1s');
+  await fleet.run(runsEverything ? '10m' : '2m');
   expect(fleet.takeTexts(), fleet.describe()).toEqual([]);
   expect(fleet.findings().filter(({ role, isQuiet }) => role !== 'affected' && !isQuiet)).toHaveLength(1);
 });

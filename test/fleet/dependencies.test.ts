@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { GraphResponse } from '@starling/contract';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { isThorough } from '../support/repetitions.js';
+import { runsEverything } from '../support/repetitions.js';
 import { runCommand } from './rig/command-line.js';
 import { Fleet, type FleetSpec } from './rig/fleet.js';
 import { application, nginx, postgresql, redis, shop, shopChecks } from './rig/layouts.js';
@@ -66,7 +66,7 @@ async function onlyMessage(fleet: Fleet, within: '2m' | '5m' = '2m'): Promise<st
   await fleet.run(within);
   const texts = fleet.takeTexts();
   expect(texts, fleet.describe()).toHaveLength(1);
-  await fleet.run(isThorough ? '7m' : '1m');
+  await fleet.run(runsEverything ? '7m' : '1m');
   expect(fleet.takeTexts()).toEqual([]);
   return texts.join();
 }

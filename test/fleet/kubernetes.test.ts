@@ -1,7 +1,6 @@
 /** The faults and the ordinary acts of a Kubernetes cluster of three machines, with all default times. */
 import type { WorkloadsResponse } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { isThorough } from '../support/repetitions.js';
 import { playFault } from './rig/circumstances.js';
 import { MadeUpCluster, type PodFault } from './rig/cluster.js';
 import type { Duration } from './rig/time.js';
@@ -155,7 +154,7 @@ it.for(faults)('one message within three minutes says that %s', async ([, stage,
     ...(update === undefined ? [] : [expect.stringMatching(update)]),
   ]);
   const told = texts();
-  await fleet.run(isThorough ? '3m' : '1s');
+  await fleet.run('3m');
   expect(texts(), fleet.describe()).toEqual(told);
 });
 
