@@ -15,7 +15,8 @@ import { chosenVariants, variants } from './support/story-variants.js';
 
 const hasTool = machinesSkipReason === '';
 const unknown = chosenVariants.find((name) => !Object.hasOwn(variants, name));
-if (unknown !== undefined) throw new Error(`There is no variant ${unknown}. Choose from: ${Object.keys(variants).join()}`);
+if (unknown !== undefined)
+  throw new Error(`There is no variant ${unknown}. Choose from: ${Object.keys(variants).join()}`);
 const stories = Object.entries(variants)
   .filter(([name]) => chosenVariants.includes(name))
   .map(([name, variant]) => ({ name, variant, starling: new StoryRelease(name) }));
