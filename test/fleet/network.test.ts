@@ -44,6 +44,13 @@ story(
   },
 );
 
+story('a host whose large packets vanish is named', { machines: hosts(4) }, async (told) => {
+  const { machinesWithSmallMtu } = told.fleet.network;
+  machinesWithSmallMtu.add('host-4');
+  const sentence = /^(?:host-4: )?large packets to host-4 vanish: check the MTU/;
+  await expectIncident(told, sentence, () => machinesWithSmallMtu.clear());
+});
+
 story('loss between two zones, and a zone that is cut off, are one message each', { machines }, async (told) => {
   const { fleet, starling } = told;
   const repairs = [

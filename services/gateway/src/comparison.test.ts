@@ -1,6 +1,8 @@
-import { differenceTexts, disagreementText, type NodeSummary } from '@starling/contract';
-import { expect, it } from 'vitest';
-import { disagreementOf } from './comparison.js';
+import { differenceTexts, disagreementText, type NodeSummary, schemas } from '@starling/contract';
+import { expect, it, onTestFinished } from 'vitest';
+import { exampleOf } from '../../../test/support/schema-example.js';
+import { Comparison, disagreementOf } from './comparison.js';
+import type { Target } from './target.js';
 
 const asOf = { time: '2026-12-22T14:30:00.000Z' };
 const nodes = (states: Readonly<Record<string, [NodeSummary['state'], number]>>) =>
@@ -43,4 +45,41 @@ it('two views disagree about the nodes that only one of them has had as alive or
     'node-1 sees 1 machine as unknown, node-7 as reporting: web-11',
   ]);
   expect(disagreementOf({ name: 'node-1', asOf, nodes: own }, { name: 'node-7', asOf, nodes: own })).toBeNull();
+});
+
+const idOf = (name: string): string => name.repeat(64);
+
+/** Returns a target whose view has the nodes a and b, of which only the target's own node is alive. */
+function sideOf(ownName: string): Target {
+  const view = {
+    ...(exampleOf(schemas.nodesResponse) as object),
+    nodes: ['a', 'b'].map((name) => ({
+      ...(exampleOf(schemas.nodesResponse.properties.nodes.items) as object),
+      id: idOf(name),
+      name,
+      state: name === ownName ? 'alive' : 'failed',
+      stateSinceSeconds: 480,
+    })),
+  };
+  return {
+    name: ownName,
+    readSelf: async () => ({ asOf, node: { view: `digest of ${ownName}` } }),
+    read: async () => view,
+  } as unknown as Target;
+}
+
+it('a comparison during a partition says which nodes report on each side', async () => {
+  const shown = sideOf('a');
+  const comparison = new Comparison({
+    targets: { all: [shown, sideOf('b')] },
+    shown: () => shown,
+    isWatched: () => false,
+    random: () => 0,
+    onChanged: () => undefined,
+  });
+  onTestFinished(() => comparison.stop());
+  expect((await comparison.request())?.sides).toMatchObject([
+    { name: 'a', reporting: [idOf('a')] },
+    { name: 'b', reporting: [idOf('b')] },
+  ]);
 });

@@ -1,4 +1,4 @@
-/** The three levels of access, and rights that are limited to namespaces. test/hosts/kubernetes/access.test.ts has what needs a lookup. */
+/** The three levels of access, and rights that are limited to namespaces. test/hosts/kubernetes/access.test.ts has what needs a cluster. */
 import { describe, expect, it } from 'vitest';
 import {
   environmentOf,
@@ -8,6 +8,7 @@ import {
   notes,
   objects,
   podSpecs,
+  renderInCluster,
   template,
   valueAt,
 } from './helm.js';
@@ -52,6 +53,13 @@ describe.skipIf(helmSkipReason !== '')(`the access of the nodes${helmSkipReason}
   it('never includes the root if the level machine was chosen', () => {
     const values = 'node.access=machine,node.mountHelper.enabled=false,node.env.STARLING_TEXTFILES=/host/metrics';
     expect(hostPathsWith('--is-upgrade', '--set', values)).toEqual(ofMachine);
+  });
+
+  it.each(['baseline', 'restricted'])('must be the level pod in a namespace that enforces %s', (level) => {
+    const labels = { 'pod-security.kubernetes.io/enforce': level };
+    const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'demo', labels } };
+    expect(() => renderInCluster([namespace], [])).toThrow(`enforces the Pod Security level "${level}"`);
+    expect(() => renderInCluster([namespace], ['--set', 'node.access=pod'])).not.toThrow();
   });
 
   it('can be limited to the objects of some namespaces', () => {

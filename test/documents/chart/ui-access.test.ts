@@ -69,6 +69,20 @@ describe.skipIf(helmSkipReason !== '')(`a new installation${helmSkipReason}`, ()
     expect(notes([])).toContain('--set ui.access=port-forward');
   });
 
+  it('leads an Ingress with the given class, host and certificate to the Service of the web UI', () => {
+    const all = objects([
+      ...set('ui.ingress.enabled=true,ui.ingress.className=nginx,ui.ingress.hosts={b.example}'),
+      ...set('ui.ingress.tls[0].secretName=web-ui,ui.ingress.tls[0].hosts={b.example}'),
+    ]);
+    const service = { name: 'starling-ui', port: { name: 'http' } };
+    expect(findObject(all, 'Ingress')['spec']).toEqual({
+      ingressClassName: 'nginx',
+      tls: [{ secretName: 'web-ui', hosts: ['b.example'] }],
+      rules: [{ host: 'b.example', http: { paths: [{ path: '/', pathType: 'Prefix', backend: { service } }] } }],
+    });
+    expect(valueAt(findObject(all, 'Service', service.name), 'spec.ports.0')).toMatchObject(service.port);
+  });
+
   it('takes links to a port-forward for no way in, and rejects an Ingress to a private web UI', () => {
     expect(accessWith(set('node.notify.pageUrl=http://127.0.0.1:8080'))).toBe('kept');
     expect(() => objects(set('ui.access=port-forward,ui.service.type=NodePort'))).toThrow('set ui.access=cluster');

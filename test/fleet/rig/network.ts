@@ -39,6 +39,8 @@ export class Network {
   /** Further host names, each with the name of the machine to which it resolves. */
   readonly aliases = new Map<string, string>();
   readonly resolver: Resolver = { address: '10.78.0.254', loss: 0, delayMs: 1 };
+  /** The names of the machines whose large packets vanish. Only the probes of the gossip paths notice this fault. */
+  readonly machinesWithSmallMtu = new Set<string>();
   /** Called whenever a path may have changed. */
   readonly listeners: (() => void)[] = [];
   readonly #faults = new Set<PathFault>();

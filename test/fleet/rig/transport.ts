@@ -112,7 +112,10 @@ export class FleetTransport implements Transport {
     const target = network.find(address.replace(/:\d+$/, ''));
     const peer = target?.node.transport;
     const isAnswered = peer !== undefined && network.random() >= this.#lossTo(peer) ** 3;
-    await this.#process.sleep(isAnswered ? 2 * latencyMs : transportLimits.probeMs);
+    const hasSmallMtu = [this.#machine, target].some((end) => end && network.machinesWithSmallMtu.has(end.name));
+    const isTooLarge = isAnswered && hasSmallMtu && type.startsWith('large-');
+    await this.#process.sleep(isAnswered && !isTooLarge ? 2 * latencyMs : transportLimits.probeMs);
+    if (isTooLarge) return 'lost';
     return isAnswered ? 'passed' : type === 'large-frame' ? 'unknown' : 'lost';
   }
 

@@ -8,6 +8,7 @@ import { serveForTest } from '../../../../test/support/receiver-imitations.js';
 import { makeLeafKey, publicKeyInfoOf } from '../hosts/keys.js';
 import { OperatorFolder } from '../hosts/operator-folder.js';
 import { main } from '../main.js';
+import { exampleOf } from '../../../../test/support/schema-example.js';
 
 const [answering, stolen] = ['ab'.repeat(32), 'cd'.repeat(32)];
 const time = '2026-12-23T14:00:00.000Z';
@@ -16,25 +17,6 @@ const silence = {
   ...{ id: '5f0c2a91', node: null, label: null, rule: 'missing', reason: '', by: 'web-3', signer: stolen },
   ...{ since: time, until: time, findings: [] },
 };
-
-interface Schema {
-  readonly type?: string | readonly string[];
-  readonly format?: string;
-  readonly enum?: readonly unknown[];
-  readonly anyOf?: readonly Schema[];
-  readonly required?: readonly string[];
-  readonly properties?: Readonly<Record<string, Schema>>;
-}
-
-/** The required fields, with any valid values. */
-function exampleOf(schema: Schema): unknown {
-  const { type, format, anyOf, required = [], properties = {} } = schema;
-  if (schema.enum !== undefined) return schema.enum[0];
-  if (anyOf !== undefined) return exampleOf(anyOf[0]!);
-  if (type === 'object') return Object.fromEntries(required.map((name) => [name, exampleOf(properties[name]!)]));
-  const string = format === 'date-time' ? time : answering;
-  return { string, integer: 1, number: 1, boolean: false, array: [] }[String(type)] ?? null;
-}
 
 /** An operator's folder, and a gateway that answers with `answers`, by path. */
 async function setUp() {

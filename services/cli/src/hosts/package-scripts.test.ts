@@ -1,9 +1,10 @@
-/** The scripts of the Debian package, in a scratch folder and with imitations of systemd's commands. */
+/** The units of the Debian package, and its scripts in a scratch folder and with imitations of systemd's commands. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { HostFolder, systemFolder } from './host-folder.js';
 
 /** Only the node's unit is enabled. */
 const imitations = `
@@ -48,4 +49,14 @@ it('an installation removes the unit that join wrote for another installation, b
   run('postinst', 'configure');
   expect([existsSync(unit('node')), existsSync(unit('gateway'))]).toEqual([false, true]);
   expect(actions()[0]).toBe('reenable starling-node.service');
+});
+
+it.each(['node', 'gateway'] as const)('the unit of the %s starts it with the folder that join writes', (program) => {
+  const unit = readFileSync(join(import.meta.dirname, '../../packaging', `starling-${program}.service`), 'utf8');
+  expect(unit.split('\n')).toEqual(
+    expect.arrayContaining([
+      `EnvironmentFile=${new HostFolder().settingsFile(program)}`,
+      `ExecStart=/usr/bin/starling ${program} --dir ${systemFolder}`,
+    ]),
+  );
 });

@@ -31,6 +31,16 @@ describe('the lines of a log', () => {
     expect(count(`${line}\r\n`, format)[0]?.counts).toMatchObject({ requests: 1, failed: 0 });
   });
 
+  it.each([
+    ['%D', '2000000'],
+    ['%{us}T', '2000000'],
+    ['%{ms}T', '2000'],
+    ['%T', '2'],
+  ])("have a duration in the unit of Apache's %s", (directive, twoSeconds) => {
+    const [counter] = count(`200 ${twoSeconds}\n`, fromApacheFormat(`%>s ${directive}`));
+    expect(counter?.counts).toMatchObject({ requests: 1, durationMs: 2_000 });
+  });
+
   it('go to their declared site, and an invented host name is never kept', () => {
     const lines = ['WWW.Shop.Example:443 200 1.5', 'a.blog.example 500 0.1', 'invented.example 500 0.1'];
     const sites = [['shop.example', 'www.shop.example'], ['*.blog.example']];
