@@ -85,9 +85,13 @@ export class SeriesRecorder {
 
 /** Returns true if the series has a new value. */
 function update(series: Tracked, value: number | undefined, nowMs: number): boolean {
-  if (value === undefined || !Number.isFinite(value)) return false;
   const elapsedMs = nowMs - series.readAtMs;
-  const isFirst = elapsedMs > forgetMs;
+  if (value === undefined || !Number.isFinite(value)) {
+    // A series that has long been without a value begins anew, like a series that the recorder has forgotten.
+    if (elapsedMs > forgetMs) series.readAtMs = Number.NEGATIVE_INFINITY;
+    return false;
+  }
+  const isFirst = series.readAtMs === Number.NEGATIVE_INFINITY;
   const increase = series.increase?.next(value);
   series.readAtMs = nowMs;
   series.seconds = isFirst ? 1 : Math.max(elapsedMs / 1_000, 0.001);
