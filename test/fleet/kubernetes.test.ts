@@ -115,6 +115,8 @@ const faults: readonly (readonly [title: string, stage: Act, message: RegExp, up
     'CoreDNS crashes',
     (cluster) => cluster.replacePods('kube-system/coredns', 'crash'),
     /pay is down, (?:probably )?because kube-system\/coredns is down: its only pod is not ready/,
+    // CoreDNS answers for two seconds after each restart. The check passes then, so its relapse is news.
+    /^Critical: pay is down, because kube-system\/coredns is down.*More is affected now\nAlso affected: cluster DNS\n/,
   ],
   [
     'the machine of CoreDNS loses power',
@@ -147,15 +149,12 @@ it.for(faults)('one message within three minutes says that %s', async ([, stage,
     fleet.messages
       .slice(earlierMessages)
       .flatMap(({ sender, text }) => (text.includes('are unreachable from node-3') && sender === 'node-3' ? [] : text));
-  expect(texts(), fleet.describe()).toEqual([
-    expect.stringMatching(
-      new RegExp(`^\\w+: (?:\\S+ is down, (?:probably )?because )?${message.source}`, message.flags),
-    ),
-    ...(update === undefined ? [] : [expect.stringMatching(update)]),
-  ]);
-  const told = texts();
+  const [first] = texts();
+  expect(first, fleet.describe()).toMatch(
+    new RegExp(`^\\w+: (?:\\S+ is down, (?:probably )?because )?${message.source}`, message.flags),
+  );
   await fleet.run('3m');
-  expect(texts(), fleet.describe()).toEqual(told);
+  expect(texts().slice(1), fleet.describe()).toEqual(update === undefined ? [] : [expect.stringMatching(update)]);
 });
 
 it('a workload that recovers is resolved once, also if the watchers restart during its fault', async () => {
