@@ -131,7 +131,7 @@ const parts: readonly (readonly [string, () => Part, boolean])[] = [
   ['slow requests', () => requests({ slow: 60 }), false],
   ['probes with status 502', () => probeAnswers(502), true],
   ['probes with status 403', () => probeAnswers(403), false],
-  ['response times of 4 s', () => responseTimes(4_000), true],
+  ['response times of 6 s', () => responseTimes(6_000), true],
   ['response times of 1 s', () => responseTimes(1_000), false],
   ['long round trips', roundTrips, false],
   ['refused connections', refusals, false],

@@ -184,8 +184,8 @@ function countRuns(window: readonly boolean[]): number {
 /** By default an attempt is slow if it takes `slowFactor` times as long as usual, plus a time that a person notices. */
 const slowFactor = 5;
 const noticeableMs = 250;
-/** While the usual duration is unknown, an attempt is slow from this duration on. */
-const plainlySlowMs = 3_000;
+/** While the usual duration is unknown, an attempt is slow from this duration on. Healthy pages can take 3 or 4 s. */
+const plainlySlowMs = 5_000;
 const medianAttempts = 9;
 const minSlowMs = 180_000;
 /** The usual duration at most doubles or halves in these times, so that it does not follow a fault upwards. */

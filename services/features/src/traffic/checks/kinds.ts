@@ -44,7 +44,7 @@ export const checkKinds: FindingKinds = {
     isSymptom: true,
     phrases: ['is slow', 'are slow'],
     meaning:
-      'For three minutes, a majority of the probers has measured five times the usual duration plus 250 ms. For an entrance, the limit is 2 s more than usual, and at least 1.5 times the usual duration. Name resolution does not count, and neither does a prober whose CPUs are saturated. After a day, the new duration is the usual one.',
+      'For three minutes, a majority of the probers has measured five times the usual duration plus 250 ms. For an entrance, the limit is 2 s more than usual, and at least 1.5 times the usual duration. While the usual duration is unknown, the limit is 5 s. Name resolution does not count, and neither does a prober whose CPUs are saturated. After a day, the new duration is the usual one.',
     advice: 'Look at the load of the service and at what it needs. `slow` in the check sets a fixed limit.',
   },
   'check-partial': {
