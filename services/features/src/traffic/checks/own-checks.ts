@@ -217,7 +217,12 @@ export class OwnChecks {
   /** Probes the checks above a new fault soon, to learn whether the fault does harm. */
   lookForHarm(testTimeOf: TestTimeOf): void {
     const { id } = this.#options.self;
-    this.#prober.probeAfter(({ name, isOnEachNode }) => testTimeOf(subjectId('check', isOnEachNode ? id : '', name)));
+    this.#prober.probeAfter(({ name, isOnEachNode, machine, entrance, target }) => {
+      const testTimeMs = testTimeOf(subjectId('check', isOnEachNode ? id : '', name));
+      // The name in the URL may be an alias of a member, so a closed port of that number may take the check down (graph.ts).
+      const mayBeAlias = !isOnEachNode && machine === null && entrance === undefined;
+      return testTimeMs ?? (mayBeAlias ? testTimeOf(subjectId('port', '', String(target.port))) : null);
+    });
   }
 
   /** Probes a check now, because another prober has got another result. */
