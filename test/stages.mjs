@@ -23,6 +23,7 @@
  */
 
 const integration = 'test/processes/integration';
+const browser = 'test/processes/ui';
 const compatibility = 'test/processes/compatibility';
 const packages = 'test/processes/package';
 const incidents = 'test/hosts/incidents';
@@ -164,13 +165,9 @@ export const stages = [
         workers: 4,
         files: [
           `${compatibility}/mixed-network.test.ts`,
-          `${compatibility}/senders.test.ts`,
           `${compatibility}/stored-data.test.ts`,
-          `${integration}/partition.test.ts`,
-          `${integration}/hosts.test.ts`,
-          `${integration}/changes.test.ts`,
-          `${integration}/alertmanager.test.ts`,
-          `${integration}/mail.test.ts`,
+          `${compatibility}/senders.test.ts`,
+          'test/processes/conformance/faults.test.ts',
           `${integration}/`,
           `${compatibility}/`,
           'test/processes/conformance/',
@@ -182,26 +179,46 @@ export const stages = [
     ],
   },
   {
+    name: 'outages',
+    isInGate: true,
+    hangMinutes: 30,
+    tools: [...dockerTools, 'amtool', 'chromium', 'dnsmasq', 'promtool'],
+    steps: [
+      // These tests mostly wait for the real timers of their nodes. More files at once could stall each other's nodes.
+      {
+        workers: 5,
+        files: [
+          `${incidents}/shop.test.ts`,
+          `${integration}/partition.test.ts`,
+          'test/hosts/compose/readme.test.ts',
+          `${incidents}/disk.test.ts`,
+          `${integration}/history.test.ts`,
+          `${integration}/changes.test.ts`,
+          `${integration}/alertmanager.test.ts`,
+          `${integration}/mail.test.ts`,
+          `${integration}/expired-certificate.test.ts`,
+          `${integration}/on-call.test.ts`,
+          `${integration}/sources.test.ts`,
+        ],
+      },
+    ],
+  },
+  {
     name: 'browser',
     isInGate: true,
     hangMinutes: 20,
     tools: [...processTools, 'chromium', 'caddy', 'nginx'],
     // Chromium aborts its requests whenever another program adds a network interface.
-    steps: [{ hasOwnNetwork: true, files: ['test/processes/ui/'] }],
+    steps: [
+      { hasOwnNetwork: true, files: [`${browser}/page.test.ts`, `${browser}/situations.test.ts`, `${browser}/`] },
+    ],
   },
   {
-    name: 'hosts',
+    name: 'demo',
     isInGate: true,
-    hangMinutes: 30,
-    tools: [...dockerTools, 'chromium', 'dnsmasq'],
-    steps: [
-      { files: [`${packages}/readme.test.ts`, `${packages}/install.test.ts`, `${packages}/components.test.ts`] },
-      // These tests mostly wait, but more files at once can stall each other's nodes.
-      {
-        workers: 3,
-        files: ['test/hosts/compose/readme.test.ts', `${incidents}/shop.test.ts`, `${incidents}/disk.test.ts`],
-      },
-    ],
+    hangMinutes: 20,
+    tools: ['chromium'],
+    steps: [{ files: [`${packages}/readme.test.ts`, `${packages}/install.test.ts`, `${packages}/components.test.ts`] }],
   },
   {
     name: 'cluster',
@@ -240,7 +257,7 @@ export const stages = [
     needsArm64: true,
     steps: [
       { files: [`${packages}/`, `${integration}/arm64.test.ts`] },
-      { hasOwnNetwork: true, files: ['test/processes/ui/demo.long.test.ts'] },
+      { hasOwnNetwork: true, files: [`${browser}/demo.long.test.ts`] },
     ],
   },
   {

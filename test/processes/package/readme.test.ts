@@ -19,6 +19,7 @@ import {
   optionsWalkthrough,
   type ReadmeStep,
 } from '../../support/readme-commands.js';
+import { runsEverything } from '../../support/repetitions.js';
 import { runOnExit } from '../../support/run-on-exit.js';
 import { browserSkipReason, closeBrowser, launchBrowser, openPage } from '../ui/browser.js';
 
@@ -153,20 +154,23 @@ it(
   },
 );
 
-it('`npm start` takes options, and one line of shell publishes a metric', async () => {
-  await runSteps(optionsWalkthrough);
-  await waitForAnswer('/v1/nodes/node-3', /"backup_last_success_timestamp_seconds":\d{10}/);
-});
+// In the gate, test/processes/integration/local-cluster.test.ts covers the text files and the receivers of the demo.
+if (runsEverything) {
+  it('`npm start` takes options, and one line of shell publishes a metric', async () => {
+    await runSteps(optionsWalkthrough);
+    await waitForAnswer('/v1/nodes/node-3', /"backup_last_success_timestamp_seconds":\d{10}/);
+  });
 
-it('the rule of the tour sends a message to ntfy when the metric of the previous test is two days old', async () => {
-  const backupFile = join(clone, '.starling', 'metrics', 'node-3', 'backup.prom');
-  const makeOlder = (seconds: string): string => String(Number(seconds) - 2 * 86_400);
-  writeFileSync(backupFile, readFileSync(backupFile, 'utf8').replace(/\d{10}/, makeOlder));
-  await runSteps(notificationWalkthrough);
-  const expected = /^\/YOUR-TOPIC [^]*node-3: backup_last_success_timestamp_seconds is 2 d.* old/;
-  const hasArrived = (): boolean => ntfyMessages.some((message) => expected.test(message));
-  await eventually(() => `ntfy got only ${JSON.stringify(ntfyMessages)}`, hasArrived, deadlineMs);
-});
+  it('the rule of the tour sends a message to ntfy when the metric of the previous test is two days old', async () => {
+    const backupFile = join(clone, '.starling', 'metrics', 'node-3', 'backup.prom');
+    const makeOlder = (seconds: string): string => String(Number(seconds) - 2 * 86_400);
+    writeFileSync(backupFile, readFileSync(backupFile, 'utf8').replace(/\d{10}/, makeOlder));
+    await runSteps(notificationWalkthrough);
+    const expected = /^\/YOUR-TOPIC [^]*node-3: backup_last_success_timestamp_seconds is 2 d.* old/;
+    const hasArrived = (): boolean => ntfyMessages.some((message) => expected.test(message));
+    await eventually(() => `ntfy got only ${JSON.stringify(ntfyMessages)}`, hasArrived, deadlineMs);
+  });
+}
 
 it('`starling init` creates a network with seeds and a receiver', async () => {
   await runSteps(operatorWalkthrough);
