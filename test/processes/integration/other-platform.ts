@@ -7,7 +7,7 @@ import { type NodeProcess, type Program, ProcessNetwork } from './node-process.j
 const deadlineMs = 400_000;
 export const timeout = 600_000;
 
-/** Starts two nodes as usual and one that `change` puts on another platform. */
+/** Starts two ordinary nodes, and a third node that `change` puts on another platform. */
 export async function expectMixedNetwork(change: Partial<Program>): Promise<void> {
   const network = await ProcessNetwork.open();
   onTestFinished(() => network.close());

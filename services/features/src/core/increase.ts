@@ -21,7 +21,10 @@ export class Increase {
   /** The total before the last total, if the last total was lower. */
   #beforeAnomaly: number | undefined;
 
-  /** @param owner a program restarts, and what it has counted since is an increase. A total of the kernel falls only by a fault. */
+  /**
+   * @param owner decides what a reset means. A program counts from zero after a restart, so its new total is an
+   * increase. A counter of the kernel falls only by a fault, so its new total is no increase.
+   */
   constructor(owner: 'kernel' | 'program' = 'kernel') {
     this.#isOfProgram = owner === 'program';
   }

@@ -13,6 +13,6 @@ export const acceptedAfterMs = 86_400_000;
 
 /**
  * The first values of a part may come from a fault that nobody has noticed. So for this time after its start, a part
- * replaces what it has learned as soon as it sees far better values.
+ * replaces its baseline as soon as it sees far better values.
  */
 export const provisionalMs = 3_600_000;
