@@ -2,6 +2,7 @@
 import { expect } from 'vitest';
 import { runCommand } from './rig/command-line.js';
 import { hosts } from './rig/layouts.js';
+import { textFileFolder } from './rig/node.js';
 import { story } from './rig/story.js';
 
 const memory = { metric: 'starling.service.memory.usage', by: 'service', filter: 'service=indexer', from: '10m' };
@@ -72,5 +73,28 @@ story(
     first.stop();
     await expectMessages([/host-2: indexer has 2(?:\.00)? GiB/], '3m');
     expect(await causes()).not.toContain('no-data');
+  },
+);
+
+story(
+  'a chart keeps the marks of a limit and of a reset counter across a restart of the node',
+  { machines: hosts(1), settings: { STARLING_SERIES_LIMIT: '200' } },
+  async ({ fleet }) => {
+    const { files, node } = fleet.machine('host-1');
+    const tables = (count: number): string =>
+      Array.from({ length: count }, (_, i) => `table_rows{table="t${i}"} 1\n`).join('');
+    const write = (commits: number, tableCount: number): void => {
+      files.write(`${textFileFolder}/commits.prom`, `# TYPE commits_total counter\ncommits_total ${commits}\n`);
+      files.write(`${textFileFolder}/tables.prom`, tables(tableCount));
+    };
+    write(5_000, 200);
+    await fleet.run('3m');
+    write(3, 2);
+    await fleet.run('2m');
+    node.restart();
+    await fleet.run('20s');
+    const reasonsOf = async (metric: string) =>
+      (await fleet.api('getSeries', { query: { metric, from: '4m' } })).incomplete?.map(({ reason }) => reason);
+    expect([await reasonsOf('table_rows'), await reasonsOf('commits_total')]).toEqual([['limit'], ['not-measured']]);
   },
 );

@@ -68,6 +68,7 @@ import {
 import { stallsFile } from '../../../services/features/src/members/presence/stall-watch.js';
 import { decodeSilence, encodeSilence, silencesKind } from '../../../services/features/src/alerting/silences/record.js';
 import { removedMachinesFile } from '../../../services/features/src/past/series/removed-machines.js';
+import { lossesFile } from '../../../services/features/src/past/series/store/losses.js';
 import { storedIncidents } from './incidents-sample.js';
 import { keptEvidence, note } from './report-samples.js';
 import { seriesSample } from './series-sample.js';
@@ -471,6 +472,10 @@ export const samples: Readonly<Record<string, Sample>> = {
     seedList,
   ),
   'series-0': seriesSample,
+  'series-losses.json': textSample(JSON.stringify, (text) => parseState(lossesFile, text), {
+    cuts: [{ metric: 'table_rows', untilMs: timeMs }],
+    interruptions: [{ source: 'app shop/web', fromMs: timeMs, toMs: timeMs + 60_000 }],
+  }),
   'removed-machines.json': textSample(JSON.stringify, (text) => parseState(removedMachinesFile, text), [
     { name: 'web-2', untilMs: timeMs },
   ]),

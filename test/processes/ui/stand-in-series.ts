@@ -5,6 +5,7 @@ import { seriesHandlers } from '../../../services/features/src/past/series/handl
 import { OwnAnswers } from '../../../services/features/src/past/series/own-answers.js';
 import { encodeQuestion } from '../../../services/features/src/past/series/payloads.js';
 import type { StepRange } from '../../../services/features/src/past/series/store/series-file.js';
+import { Losses } from '../../../services/features/src/past/series/store/losses.js';
 import type { SeriesStore } from '../../../services/features/src/past/series/store/series-store.js';
 import type { MadeUpSystem } from './made-up-shop.js';
 import type { MadeUpView } from './made-up-view.js';
@@ -79,7 +80,7 @@ function storeOf(all: readonly MadeUpSeries[]): SeriesStore {
   };
   const file = { idleMinutesOf: () => 0 };
   const series = new Set(all.map((one) => ({ ...one, id: metricId(one.entry), latest: {}, file })));
-  return { opened: Promise.resolve(), capacity: 200, series, read, cutAtMs: () => 0 } as unknown as SeriesStore;
+  return { opened: Promise.resolve(), capacity: 200, series, read, losses: new Losses() } as unknown as SeriesStore;
 }
 
 export function seriesHandlersOf(

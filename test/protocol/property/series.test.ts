@@ -71,11 +71,22 @@ function findWrongSteps(shop: Shop, script: readonly ShopEvent[], name: MetricNa
       const truth = truthOf(shop, name, by === 'machine' ? line.name : null, from, stepSeconds);
       if (value === null || truth === null || isMarked(answer, from)) return [];
       const near = script.filter(({ second }) => second > from - delaySeconds && second < from + stepSeconds);
-      const shifts = metrics[name].combine === 'sum' ? near.length : 0;
+      // A restart does not change the true rate, so a short step must be right or marked.
+      const shifting = near.filter(({ type }) => type !== 'restart' || stepSeconds === chartSeconds);
+      const shifts = metrics[name].combine === 'sum' ? shifting.length : 0;
       const tolerance = 0.01 * truth + (shifts * largest * delaySeconds) / stepSeconds;
       return Math.abs(value - truth) <= tolerance ? [] : `${name} ${line.name} at ${from} s: ${value}, not ${truth}`;
     }),
   );
+}
+
+/** While all nodes run, only the rates in the steps around the start or the end of a replica may be marked. */
+function findNeedlessMarks(script: readonly ShopEvent[], answer: SeriesResponse): number[] {
+  const { stepSeconds, metric } = answer;
+  const losses = metric.unit.endsWith('/s') ? script : [];
+  return Array.from({ length: chartSeconds / stepSeconds }, (_, step) => firstSecond + step * stepSeconds)
+    .filter((from) => isMarked(answer, from))
+    .filter((from) => !losses.some(({ second }) => second > from - delaySeconds && second < from + stepSeconds));
 }
 
 it('each step of a chart is right or is marked, at each zoom and grouping', async () => {
@@ -93,7 +104,10 @@ it('each step of a chart is right or is marked, at each zoom and grouping', asyn
           expect(findWrongSteps(shop, script, metric, answer)).toEqual([]);
           // Neither a mark nor a missing value may stand in for a number that was measured.
           if (hasNoLoss)
-            expect([answer.incomplete ?? [], answer.lines.some(({ values }) => values[0])]).toEqual([[], true]);
+            expect([findNeedlessMarks(script, answer), answer.lines.some(({ values }) => values[0])]).toEqual([
+              [],
+              true,
+            ]);
         }
   });
   await fc.assert(property, { numRuns: repetitions(32), endOnFailure: true });

@@ -93,7 +93,7 @@ const incompleteSpan = object({
   reason: {
     type: 'string',
     description:
-      '`not-measured`: the node did not run, or a source gave no value. `limit`: series were left out, because of a limit or a replica that cannot be read. `removed`: the machine has left the network with its series. `not-asked`: there are more machines than one question reaches. Any other value is the reason of an unanswered machine',
+      '`not-measured`: the node did not run, a source gave no value, or a restart of a program lost some of its events. `limit`: series were left out, because of a limit or a replica that cannot be read. `removed`: the machine has left the network with its series. `not-asked`: there are more machines than one question reaches. Any other value is the reason of an unanswered machine',
   },
   from: { type: 'string', format: 'date-time' },
   to: { type: 'string', format: 'date-time' },

@@ -5,7 +5,7 @@
 import { metricId } from '@starling/gossip';
 import { isOfApplication } from './application-source.js';
 import { Increase } from './increase.js';
-import { machineSource, type MeasurementGaps, type RecordedValue, type SeriesMetric } from './series.js';
+import { machineSource, type MeasurementGaps, noGaps, type RecordedValue, type SeriesMetric } from './series.js';
 
 /** A reading of a collector, or of the hook `series`. */
 interface RecorderInput {
@@ -16,6 +16,7 @@ interface RecorderInput {
   /** The rank that the collectors give to a reading (host/metrics/reading.ts). */
   readonly rank?: string;
   readonly isCut?: boolean;
+  readonly isInterrupted?: boolean;
 }
 
 type Writable<Value> = { -readonly [Key in keyof Value]: Value[Key] };
@@ -35,7 +36,7 @@ const crowded = { series: 6_000, forgetMs: 30_000 } as const;
 
 export class SeriesRecorder {
   /** What the last measurement lacked. */
-  gaps: MeasurementGaps = { unknown: [], cutMetrics: new Set() };
+  gaps: MeasurementGaps = noGaps;
   readonly #series = new Map<string, Tracked>();
   #sweptAtMs = 0;
 
@@ -44,14 +45,16 @@ export class SeriesRecorder {
     const values: RecordedValue[] = [];
     const unknown: RecordedValue[] = [];
     const cutMetrics = new Set<string>();
+    const interruptedSources = new Set<string>();
     for (const reading of readings) {
       // The reading of an application is only for the rules. The hook `series` gives the same series with its source.
       if (reading.rank === 'application') continue;
       const series = this.#track(reading, monotonicMs);
       (update(series, reading.value, monotonicMs) ? values : unknown).push(series);
       if (reading.isCut === true) cutMetrics.add(reading.metric.name);
+      if (reading.isInterrupted ?? hasRestarted(series, reading)) interruptedSources.add(series.source);
     }
-    this.gaps = { unknown, cutMetrics };
+    this.gaps = { unknown, cutMetrics, interruptedSources };
     this.#sweep(monotonicMs);
     return values;
   }
@@ -81,6 +84,11 @@ export class SeriesRecorder {
     series.isPrivate = input.rank === 'local';
     return series;
   }
+}
+
+/** An exporter that has restarted has lost the events since its last read. */
+function hasRestarted({ increase }: Tracked, { rank, value }: RecorderInput): boolean {
+  return increase?.change === 'reset' && rank === 'user' && value !== undefined;
 }
 
 /** Returns true if the series has a new value. */

@@ -26,6 +26,8 @@ export interface SeriesReading {
   readonly replicas?: () => readonly ReplicaValue[];
   /** True if the source has left out other series of this metric, as beyond a limit. */
   readonly isCut?: boolean;
+  /** True if the counters of the source lack events at present, because a program has started or ended between two reads. */
+  readonly isInterrupted?: boolean;
 }
 
 /** The source of the metrics of the collectors. */
@@ -58,4 +60,8 @@ export interface MeasurementGaps {
   readonly unknown: readonly RecordedValue[];
   /** The names of the metrics of which a source has left out series. */
   readonly cutMetrics: ReadonlySet<string>;
+  /** The sources whose counters lack events. */
+  readonly interruptedSources: ReadonlySet<string>;
 }
+
+export const noGaps: MeasurementGaps = { unknown: [], cutMetrics: new Set(), interruptedSources: new Set() };

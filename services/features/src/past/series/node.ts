@@ -19,7 +19,10 @@ import { Asker } from './asker.js';
 import { seriesHandlers } from './handlers.js';
 import { OwnAnswers } from './own-answers.js';
 import { RemovedMachines, removedMachinesFile } from './removed-machines.js';
+import { Losses, lossesFile } from './store/losses.js';
 import { maxSeries, SeriesStore } from './store/series-store.js';
+
+const saveLossesMs = 4 * 60_000;
 
 function readSeriesLimit(text: string): Result<number> {
   return /^\d{1,4}$/.test(text) && Number(text) <= maxSeries
@@ -44,7 +47,9 @@ export const seriesFeature: Feature<typeof settings> = {
     const { seriesLimit, consumers } = context.settings;
     const self = context.self.id;
     const removed = new RemovedMachines(await context.state(removedMachinesFile), () => context.network.statuses());
-    const store = new SeriesStore(context.blockStorage, seriesLimit);
+    const savedLosses = await context.state(lossesFile);
+    const store = new SeriesStore(context.blockStorage, seriesLimit, new Losses(savedLosses.loaded));
+    savedLosses.track(() => store.losses.saved, saveLossesMs);
     const ownAnswers = new OwnAnswers({ ...context, self, store, hidesNames: consumers === 'false' });
     const asker = new Asker({ ...context, self, ownAnswers });
     return {

@@ -136,7 +136,9 @@ export class OwnAnswers {
     for (const { labels, values } of earlier.values()) add(labels, values);
     for (const { values } of replicated)
       for (let step = 0; step < filledSteps; step++) if (!Number.isNaN(values[step])) unmeasured[step] = 0;
-    const lacking = lackingStepsOf(unmeasured, store.cutAtMs(question.metric), question.range);
+    const sourcesOfRates = series.flatMap(({ entry }) => (entry.unit.endsWith('/s') ? entry.source : []));
+    store.losses.markInterruptions(unmeasured, new Set(sourcesOfRates), question.range);
+    const lacking = lackingStepsOf(unmeasured, store.losses.cutAtMs(question.metric), question.range);
     return { unit, lines: chosen.lines, rest: rest.lines[0] ?? null, lacking };
   }
 

@@ -3,6 +3,7 @@ import { MemoryBlocks } from '../../core/block-storage.fixture.js';
 import type { BlockStorage } from '../../core/block-storage.js';
 import type { SeriesReading } from '../../core/series.js';
 import { SeriesRecorder } from '../../core/series-recorder.js';
+import { Losses } from './store/losses.js';
 import { SeriesStore } from './store/series-store.js';
 
 export const startMs = Date.UTC(2027, 0, 1);
@@ -20,12 +21,13 @@ export class VirtualStore {
   readonly disk = new MemoryBlocks();
   wallMs = startMs;
   monotonicMs = 0;
+  readonly #losses = new Losses();
   store!: SeriesStore;
   #recorder = new SeriesRecorder();
 
   /** Starts on the same disk. Without an earlier `store.close()`, this is a power cut. */
   async start(limit?: number, storage: BlockStorage = this.disk): Promise<this> {
-    this.store = new SeriesStore(storage, limit);
+    this.store = new SeriesStore(storage, limit, this.#losses);
     this.#recorder = new SeriesRecorder();
     await this.store.opened;
     return this;

@@ -7,6 +7,7 @@ import type { Probes } from '../../../platform/probes/probes.js';
 import type { RankedReading } from '../reading.js';
 import { type CombinedSeries, combineSamples, heldMs, inTurns, type ReplicaSample } from './combined-series.js';
 import { Replica, type Scrape } from './replica.js';
+import { scrapeIntervalMs } from './rising-total.js';
 import { SeriesNames } from './series-names.js';
 import type { Obstacle, Target } from './target.js';
 
@@ -57,15 +58,16 @@ export class Applications {
   /** Returns the series for the recorder. */
   series(): SeriesReading[] {
     const nowMs = this.#tools.clock.now().monotonicMs;
-    return [...this.#byService.values()].flatMap(({ series, source, state, cutMetrics }) =>
+    return [...this.#byService.values()].flatMap(({ series, source, state, cutMetrics, interruptedUntilMs }) =>
       series.flatMap((one) => {
         // An application that has left has no gauges, and its counters are at rest.
         if (state === 'left' && one.metric.type === 'gauge') return [];
         const isCut = cutMetrics.has(one.metric.name);
+        const isInterrupted = nowMs < interruptedUntilMs;
         const isKnown = state === 'known' || state === 'left';
         return one
           .readRecorded(nowMs)
-          .map(({ metric, value }) => ({ metric, value: isKnown ? value : undefined, source, isCut }));
+          .map(({ metric, value }) => ({ metric, value: isKnown ? value : undefined, source, isCut, isInterrupted }));
       }),
     );
   }
@@ -106,6 +108,10 @@ class Application {
   obstacle: Obstacle | null = null;
   state: ApplicationState = 'unknown';
   seenAtMs = 0;
+  /** The monotonic time until which the rates are too low, because a replica has started or ended. */
+  interruptedUntilMs = Number.NEGATIVE_INFINITY;
+  /** The ids of the replicas whose counters the last round has followed; null before the first page. */
+  #followedIds: string | null = null;
   readonly #names: SeriesNames;
   /** The replicas by their ids, oldest first. */
   readonly #replicas = new Map<string, Replica>();
@@ -132,12 +138,24 @@ class Application {
       replica.hasMissedRound = samples === null;
     }
     this.state = stateOf(results, nowMs);
+    this.#noteInterruption(results, nowMs);
     const obstacles = results.flatMap(({ obstacle, replica }) =>
       obstacle?.reason === 'app-metrics-unreadable' && failedMs(replica, nowMs) < startupMs ? [] : (obstacle ?? []),
     );
     if (results.some(({ samples }) => samples !== null)) obstacles.push(...this.#combine(results, room, nowMs));
     // A name that is still absent is harmless, and must not hide another obstacle.
     this.obstacle = obstacles.find(({ reason }) => reason !== 'app-metrics-absent') ?? obstacles[0] ?? null;
+  }
+
+  /** The events before the first page of a process, and after its last page, are not counted. */
+  #noteInterruption(results: readonly Result[], nowMs: number): void {
+    const followed = results.filter(({ replica, target }) => replica.hasAnswered && target.page !== null);
+    if (this.#followedIds === null && followed.length === 0) return;
+    const ids = followed.map(({ target }) => target.id).join();
+    const hasChanged = ids !== (this.#followedIds ?? ids) || results.some(({ hasRestarted }) => hasRestarted === true);
+    // The total rises during the next interval, and the recorder reads that total up to one interval later.
+    if (hasChanged) this.interruptedUntilMs = nowMs + 2 * scrapeIntervalMs;
+    this.#followedIds = ids;
   }
 
   #pair(targets: readonly Target[]): [Target, Replica][] {

@@ -31,6 +31,8 @@ const maxCounters = 4_000;
 export class ReplicaCounters {
   /** The name of a counter that keeps falling, whose rate is therefore unknown. */
   erraticName: string | undefined;
+  /** True if a counter of the last page has begun again at zero. */
+  hasReset = false;
   readonly #counters = new Map<string, Counter>();
 
   /**
@@ -40,19 +42,19 @@ export class ReplicaCounters {
    */
   read(totals: PageTotals, previous: 'whole' | 'other' | 'failed', nowMs: number): Sample[] {
     const samples: Sample[] = [];
-    let mayHaveRestarted = previous === 'failed';
+    this.hasReset = false;
     this.erraticName = undefined;
     for (const [key, { metric, total, hasPast = previous === 'other' }] of totals) {
       const counter = this.#counters.get(key) ?? this.#add(key, metric, !hasPast && isFirstEvents(total));
       const increase = counter.increase.next(total);
       const isErratic = countFalls(counter, previous === 'failed') >= erratic.falls;
       if (isErratic) this.erraticName ??= metric.name;
-      mayHaveRestarted ||= counter.increase.change === 'reset';
+      this.hasReset ||= counter.increase.change === 'reset';
       const spanMs = Number.isNaN(counter.readAtMs) ? 0 : nowMs - counter.readAtMs;
       samples.push({ metric, value: isErratic ? Number.NaN : increase, spanMs });
       counter.readAtMs = nowMs;
     }
-    return [...samples, ...this.#sweepAbsent(totals, mayHaveRestarted, nowMs)];
+    return [...samples, ...this.#sweepAbsent(totals, this.hasReset || previous === 'failed', nowMs)];
   }
 
   #add(key: string, metric: MetricDefinition, countsFromZero: boolean): Counter {

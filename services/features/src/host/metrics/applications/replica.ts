@@ -17,6 +17,8 @@ export interface Scrape {
   readonly obstacle: Obstacle | null;
   /** The names of the metrics of which some series are left out. */
   readonly cutMetrics?: readonly string[];
+  /** True if the counters of the page do not continue the counters of the previous page. */
+  readonly hasRestarted?: boolean;
 }
 
 interface PageValues {
@@ -82,7 +84,7 @@ export class Replica {
     // A limit ends the reading in the middle of the last metric.
     const lastNames = series.slice(limit === null ? series.length : -1).map(({ name }) => name);
     const obstacle = limit ?? describeFlaw(error ?? flaw, unmatched);
-    return { samples, obstacle, cutMetrics: [...cutMetrics, ...lastNames] };
+    return { samples, obstacle, cutMetrics: [...cutMetrics, ...lastNames], hasRestarted: this.#counters.hasReset };
   }
 
   #take(series: readonly PrometheusSeries[], scope: string | null, roundMs: number): TakenPage {

@@ -1,8 +1,8 @@
 /** Keeps a year of this node's series in up to ten files. A file is added when the others are full and the disk has room. */
 import { groupBy, isTimestamp } from '@starling/contract';
-import { BoundedMap, metricId, type Now } from '@starling/gossip';
+import { metricId, type Now } from '@starling/gossip';
 import type { BlockStorage } from '../../../core/block-storage.js';
-import type { MeasurementGaps, RecordedValue } from '../../../core/series.js';
+import { type MeasurementGaps, noGaps, type RecordedValue } from '../../../core/series.js';
 import {
   addsUp,
   encodeEntry,
@@ -12,6 +12,7 @@ import {
   slotsPerFile,
   storedSourceOf,
 } from './layout.js';
+import { Losses } from './losses.js';
 import { chooseReplaced } from './room.js';
 import { type ReadOptions, SeriesFile, type SlotSeries, type Statistic, type StepRange } from './series-file.js';
 
@@ -30,8 +31,6 @@ const rareSeconds = { min: 45, max: 150 } as const;
 
 /** After the start of the node, the sources of the series need this long for their first values. */
 const startupMs = 60_000;
-const maxCutMetrics = 2_000;
-const noGaps: MeasurementGaps = { unknown: [], cutMetrics: new Set() };
 
 export interface StoredSeries {
   readonly id: string;
@@ -51,6 +50,7 @@ export interface StoreObstacles {
 export class SeriesStore {
   /** Resolves when the existing files have been read. Never rejects. */
   readonly opened: Promise<void>;
+  readonly losses: Losses;
   readonly #storage: BlockStorage;
   readonly #maxFiles: number;
   readonly #files = new Map<number, SeriesFile>();
@@ -60,8 +60,6 @@ export class SeriesStore {
   readonly #byValue = new WeakMap<RecordedValue, StoredSeries | null>();
   /** Until when each source that has found no slot does not search again. */
   readonly #refusedUntilMs = new Map<string, number>();
-  /** The Unix time at which each metric last lost series to a limit. */
-  readonly #cutAtMs = new BoundedMap<string, number>(maxCutMetrics);
   /** The opening of files and the saves, one after the other. */
   #work: Promise<void>;
   #isAddingFile = true;
@@ -78,7 +76,8 @@ export class SeriesStore {
   #saveError: string | null = null;
 
   /** @param limit the number of series, which is rounded up to whole files */
-  constructor(storage: BlockStorage, limit: number = maxSeries) {
+  constructor(storage: BlockStorage, limit: number = maxSeries, losses: Losses = new Losses()) {
+    this.losses = losses;
     this.#storage = storage;
     this.#maxFiles = Math.ceil(limit / slotsPerFile);
     this.opened = this.#work = this.#openFiles();
@@ -94,11 +93,6 @@ export class SeriesStore {
 
   get series(): ReadonlySet<StoredSeries> {
     return this.#all;
-  }
-
-  /** Returns the Unix time at which a limit last cost the metric a series, or 0 if that has not happened since the start. */
-  cutAtMs(metric: string): number {
-    return this.#cutAtMs.get(metric) ?? 0;
   }
 
   /**
@@ -132,8 +126,13 @@ export class SeriesStore {
     return elapsedMs / 1_000;
   }
 
-  #noteGaps({ unknown, cutMetrics }: MeasurementGaps, surveyedSeconds: number, nowMs: number): void {
-    for (const metric of cutMetrics) this.#cutAtMs.set(metric, this.#wallMs);
+  #noteGaps(
+    { unknown, cutMetrics, interruptedSources }: MeasurementGaps,
+    surveyedSeconds: number,
+    nowMs: number,
+  ): void {
+    for (const metric of cutMetrics) this.losses.noteCut(metric, this.#wallMs);
+    for (const source of interruptedSources) this.losses.noteInterruption(source, this.#minute * minuteMs);
     const stored = unknown.flatMap(({ id, unit }) => this.#byKey.get(keyOf(id, unit)) ?? []);
     this.#startedAtMs ??= nowMs;
     const isStarting = nowMs - this.#startedAtMs < startupMs;
@@ -235,7 +234,7 @@ export class SeriesStore {
 
   #refuse({ metric }: RecordedValue, refusal: StoreObstacles['refusal']): undefined {
     this.#refusal = refusal;
-    this.#cutAtMs.set(metric.name, this.#wallMs);
+    this.losses.noteCut(metric.name, this.#wallMs);
     return undefined;
   }
 
@@ -255,7 +254,7 @@ export class SeriesStore {
     if (series === undefined) return undefined;
     this.#all.delete(series);
     const endedAtMs = this.#wallMs - series.file.idleMinutesOf(series.entry) * minuteMs;
-    this.#cutAtMs.set(series.entry.name, Math.max(endedAtMs, this.cutAtMs(series.entry.name)));
+    this.losses.noteCut(series.entry.name, endedAtMs);
     const key = keyOf(series.id, series.entry.unit);
     if (this.#byKey.get(key) === series) this.#byKey.delete(key);
     return series;
