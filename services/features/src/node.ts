@@ -43,6 +43,7 @@ export type { PageRequest, ProbeRequest, ProbeResult as ServiceProbeResult, Prob
 export { isPrivateAddress } from './platform/probes/address-guard.js';
 export { openSystemProbes } from './platform/probes/system-probes.js';
 export { probeSettings } from './platform/probes/settings.js';
+export { Handover } from './core/replicated/handover.js';
 export { isEntrySignature } from './core/replicated/node.js';
 export type * from './core/links.js';
 export { recapDetailKind, withDetail } from './records/history/recap-detail.js';

@@ -38,7 +38,7 @@ import type { Machine } from '../platform/machine/machine.js';
 import type { Probes } from '../platform/probes/probes.js';
 import type { Scheduler } from '../platform/scheduler.js';
 import type { LostTime } from '../platform/stall-meter.js';
-import type { State, StateDeclaration, StoredFile, StoredFileOptions } from './state.js';
+import type { Heir, State, StateDeclaration, StoredFile, StoredFileOptions } from './state.js';
 import type { Explanation, NamedFacts } from './rules/record.js';
 
 export type { StoredFile, StoredFileOptions };
@@ -155,6 +155,8 @@ export interface FeatureContext<Settings = unknown> {
   readonly lostTime: LostTime;
   /** Loads state that survives a restart. The node saves the state after it has called `stop`. */
   readonly state: <Value, Stored>(declaration: StateDeclaration<Value, Stored>) => Promise<State<Value>>;
+  /** Hands a state on to the nodes that are new or were away, so that the state outlasts every machine. */
+  readonly handOver: <Value, Stored>(declaration: StateDeclaration<Value, Stored>, heir: Heir<Value>) => void;
   /** Opens a file that is no single JSON value. Other files use `state`. */
   readonly storage: (file: StoredFileOptions) => StoredFile;
   /** Opens files of a fixed size, which are read and overwritten in parts. */

@@ -57,6 +57,13 @@ export interface State<Value> {
   save(): Promise<void>;
 }
 
+/** A feature's part in handing a state on to other nodes (replicated/handover.ts). */
+export interface Heir<Value> {
+  current(): Value;
+  /** Merges the copies of one to three peers into the state. The same copies may come again. */
+  adopt(copies: readonly Value[]): void;
+}
+
 /** The parts from which the schemas of stored files are built. */
 export const stored = {
   text: { type: 'string' },

@@ -6,6 +6,7 @@ import {
   type Feature,
   type FeatureContext,
   FeatureStartError,
+  Handover,
   type Reading,
   RecordPublisher,
   type RunningFeature,
@@ -38,6 +39,7 @@ export class RunningFeatures {
   /** The features that have `onEvent`. Events are frequent, and most features need none. */
   readonly #listening: RunningFeature[] = [];
   readonly #recorder = new SeriesRecorder();
+  #handover: Handover | undefined;
 
   /** @throws StartError */
   async start(
@@ -47,10 +49,18 @@ export class RunningFeatures {
   ): Promise<void> {
     const { identity, clock, scheduler, storage, log } = base;
     const context = featureContext(base, dependencies, this.#running);
-    for (const [name, feature] of features) {
+    const handOver: FeatureContext['handOver'] = (declaration, heir) => this.#handover?.add(declaration, heir);
+    // The handover runs as the first feature, so that its errors become findings, and its timers end with the node.
+    const handoverFeature: Feature = {
+      start: (own) => {
+        this.#handover = new Handover({ ...own, isFirstRun: own.self.isFirstRun === true });
+        return { stop: () => this.#handover?.stop() };
+      },
+    };
+    for (const [name, feature] of [['handover', handoverFeature] as const, ...features]) {
       try {
         const options = { name, self: identity.nodeId, clock, scheduler, storage, log };
-        const running = await startIsolated((parts) => feature.start({ ...context, ...parts }), options);
+        const running = await startIsolated((parts) => feature.start({ ...context, ...parts, handOver }), options);
         this.#running.push(running);
         if (running.onEvent !== undefined) this.#listening.push(running);
         dependencies.findings.add(running);
@@ -80,6 +90,7 @@ export class RunningFeatures {
   }
 
   onEvent(event: EngineEvent, now: Now): void {
+    if (this.#handover?.onEvent(event) === true) return;
     for (const feature of this.#listening) feature.onEvent?.(event, now);
   }
 
@@ -92,7 +103,7 @@ function featureContext(
   base: NodeBase,
   { view, driver, engine, memory, revoked, setSeeds, certificates, findings, registry, labels }: FeatureDependencies,
   running: readonly RunningFeature[],
-): Omit<FeatureContext<Readonly<Record<string, unknown>>>, keyof IsolatedParts> {
+): Omit<FeatureContext<Readonly<Record<string, unknown>>>, keyof IsolatedParts | 'handOver'> {
   const { settings, identity, version, clock, random, log } = base;
   const { name, cluster } = settings;
   const { publish } = new RecordPublisher({

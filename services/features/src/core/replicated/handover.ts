@@ -1,0 +1,160 @@
+/**
+ * Lets the past of sites and workloads outlast the machines (PROTOCOL 7.13).
+ *
+ * Every node derives that past from the gossip, and stores it as the state of a feature. So the loss of a machine loses
+ * nothing, and needs no drain. Only a node that is new or was away lacks a part. Whenever a node finds its first peer, it
+ * therefore fetches the copies of a few peers, and each feature merges these copies into its state (confirmed-entries.ts).
+ * Nothing is sent at other times.
+ */
+import type { EngineEvent, NodeId } from '@starling/gossip';
+import type { Task } from '../../platform/scheduler.js';
+import type { FeatureContext } from '../feature.js';
+import { formatState, type Heir, parseState, type StateDeclaration } from '../state.js';
+import {
+  decodePage,
+  decodePageQuestion,
+  encodePageQuestion,
+  encodePages,
+  noCopyAnswer,
+  type Page,
+  type PageQuestion,
+  textOfPages,
+} from './handover-payloads.js';
+
+export interface HandoverOptions extends Pick<FeatureContext, 'questions' | 'scheduler'> {
+  readonly isFirstRun: boolean;
+  readonly log: Pick<FeatureContext['log'], 'warn'>;
+}
+
+interface SharedState {
+  readonly declaration: StateDeclaration<unknown, unknown>;
+  readonly heir: Heir<unknown>;
+  /** True once this node has had the chance to learn the past, so that a lacking entry counts against that entry. */
+  isSettled: boolean;
+  /** The answers for the pages of this node's copy, while peers fetch that copy. */
+  answers: readonly Uint8Array[] | null;
+}
+
+/** The pause before each round. The later rounds make up for lost answers, and for first peers that were new themselves. */
+const roundPausesMs = [2_000, 20_000, 120_000] as const;
+const askedPeers = 6;
+const maxCopies = 3;
+const timeoutMs = 4_000;
+/** A copy stays the same for this long, so that its pages fit together, and many questions cost one compression. */
+const copyLifetimeMs = 15_000;
+
+export class Handover {
+  readonly #options: HandoverOptions;
+  readonly #states = new Map<string, SharedState>();
+  readonly #peersByConnection = new Map<unknown, NodeId>();
+  readonly #open = new Map<number, { readonly pages: Map<NodeId, Page>; readonly onEnded: () => void }>();
+  /** These tickets are negative, because the questions about series use the positive tickets. */
+  #lastTicket = 0;
+  #nextRound: Task | undefined;
+  #isStopped = false;
+
+  constructor(options: HandoverOptions) {
+    this.#options = options;
+  }
+
+  add<Value, Stored>(declaration: StateDeclaration<Value, Stored>, heir: Heir<Value>): void {
+    this.#states.set(declaration.name, { declaration, heir, isSettled: !this.#options.isFirstRun, answers: null });
+  }
+
+  /** Returns true if the event was a question for a copy, which no feature must answer again. */
+  onEvent(event: EngineEvent): boolean {
+    if (event.type === 'peer-up') {
+      if (this.#peersByConnection.size === 0) this.#scheduleRound(0);
+      this.#peersByConnection.set(event.connection, event.peer);
+    }
+    if (event.type === 'peer-down') this.#peersByConnection.delete(event.connection);
+    if (event.type === 'question-ended') this.#open.get(event.ticket)?.onEnded();
+    if (event.type === 'answer-received') {
+      const page = decodePage(event.payload);
+      if (page !== null) this.#open.get(event.ticket)?.pages.set(event.origin, page);
+    }
+    if (event.type !== 'question-received') return false;
+    const asked = decodePageQuestion(event.payload);
+    if (asked === null) return false;
+    const { scheduler, questions } = this.#options;
+    scheduler.after(0, () => questions.answer(event.question, this.#answerTo(asked)));
+    return true;
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  #answerTo({ name, page }: PageQuestion): Uint8Array {
+    const { scheduler, log } = this.#options;
+    const state = this.#states.get(name);
+    if (state?.answers === null) {
+      state.answers = encodePages(formatState(state.declaration, state.heir.current()), state.isSettled) ?? [];
+      if (state.answers.length === 0) log.warn(`New nodes do not get the ${state.declaration.content}: too large`);
+      scheduler.after(copyLifetimeMs, () => (state.answers = null));
+    }
+    return state?.answers[page] ?? noCopyAnswer;
+  }
+
+  #scheduleRound(round: number): void {
+    this.#nextRound?.cancel();
+    const pauseMs = roundPausesMs[round];
+    if (pauseMs === undefined) return;
+    this.#nextRound = this.#options.scheduler.after(pauseMs, async () => {
+      this.#scheduleRound(round + 1);
+      for (const state of this.#states.values()) {
+        await this.#inherit(state);
+        state.isSettled ||= round === roundPausesMs.length - 1;
+      }
+    });
+  }
+
+  async #inherit(state: SharedState): Promise<void> {
+    const { declaration, heir } = state;
+    const fetched = await this.#fetchCopies(declaration.name);
+    const copies: unknown[] = [];
+    for (const [peer, pages] of fetched) {
+      try {
+        copies.push(parseState(declaration, textOfPages(pages, declaration.maxBytes)));
+      } catch (error) {
+        this.#options.log.warn({ peer, err: error }, `A peer's copy of the ${declaration.content} is unreadable`);
+      }
+    }
+    if (copies.length === 0 || this.#isStopped) return;
+    heir.adopt(copies);
+    if (state.isSettled) return;
+    state.isSettled = [...fetched.values()].some(([first]) => first.isSettled);
+    state.answers = null;
+  }
+
+  /** Resolves to the pages of each chosen peer. The copies of new peers count only if no other peer has a copy. */
+  async #fetchCopies(name: string): Promise<Map<NodeId, [Page, ...Page[]]>> {
+    // The latest peers are asked, since the first peer of every node is a seed.
+    const peers = [...new Set(this.#peersByConnection.values())].slice(-askedPeers);
+    const offers = [...(await this.#ask(peers, { name, page: 0 }))];
+    const settled = offers.filter(([, { isSettled }]) => isSettled);
+    const chosen = (settled.length > 0 ? settled : offers).slice(0, maxCopies);
+    const copies = new Map<NodeId, [Page, ...Page[]]>(chosen.map(([peer, first]) => [peer, [first]]));
+    for (let page = 1; ; page++) {
+      const unfinished = [...copies].flatMap(([peer, pages]) =>
+        pages.length === page && page < pages[0].pageCount ? peer : [],
+      );
+      if (unfinished.length === 0) return copies;
+      for (const [peer, next] of await this.#ask(unfinished, { name, page })) copies.get(peer)?.push(next);
+    }
+  }
+
+  #ask(nodes: readonly NodeId[], question: PageQuestion): Promise<ReadonlyMap<NodeId, Page>> {
+    const pages = new Map<NodeId, Page>();
+    if (nodes.length === 0 || this.#isStopped) return Promise.resolve(pages);
+    const ticket = --this.#lastTicket;
+    return new Promise((resolve) => {
+      const onEnded = (): void => {
+        this.#open.delete(ticket);
+        resolve(pages);
+      };
+      this.#open.set(ticket, { pages, onEnded });
+      this.#options.questions.ask({ ticket, nodes, payload: encodePageQuestion(question), timeoutMs });
+    });
+  }
+}
