@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { withCluster } from './rig/cluster-api.js';
 import { MadeUpCluster } from './rig/cluster.js';
+import { ControllerCounts } from './rig/controller-counts.js';
 import { controller } from './rig/ingress.js';
 import { Story } from './rig/story.js';
 import { epochMs, toMs } from './rig/time.js';
@@ -64,7 +65,7 @@ it('certificates that cert-manager does not renew are one incident, before and a
 });
 
 /** Adds a machine, drains the old machine, and deletes it, as the upgrade of a node pool does. */
-async function replaceMachine(cluster: MadeUpCluster, old: string, name: string): Promise<void> {
+async function replaceMachine(cluster: MadeUpCluster, old: string, name: string, drains = true): Promise<void> {
   const { fleet } = cluster;
   const seeds = cluster.machineNames.map((other) => `${fleet.machine(other).address}:${gossipPort}`);
   fleet.add({
@@ -74,11 +75,13 @@ async function replaceMachine(cluster: MadeUpCluster, old: string, name: string)
     prepare: (machine) => void (machine.node.adapt = (base, process) => withCluster(base, cluster, machine, process)),
   });
   await fleet.run('40s');
-  cluster.drain(old);
+  if (drains) cluster.drain(old);
   await fleet.run('40s');
   fleet.machine(old).cutPower();
   await fleet.run('20s');
   cluster.deleted.add(old);
+  // Kubernetes deletes the pods of a deleted machine.
+  if (!drains) cluster.drain(old);
 }
 
 it('the replacement of all machines pages nobody, and keeps incidents, silences and the past of the sites', async () => {
@@ -119,4 +122,79 @@ it('the replacement of all machines pages nobody, and keeps incidents, silences 
   network.faults.delete('wiki/app');
   await expectMessages([/^Resolved: wiki\.example/]);
   expect(fleet.findings().find(({ name }) => name === 'docs.example')?.silence).toBeDefined();
+});
+
+/** Stops all nodes before any of them starts again, so that no record outlasts the restart. */
+async function restartAll({ fleet }: MadeUpCluster): Promise<void> {
+  const nodes = fleet.machines.filter(({ isOn }) => isOn).map(({ node }) => node);
+  for (const node of nodes) node.stop();
+  await fleet.until(() => nodes.every(({ process }) => process === null));
+  for (const node of nodes) node.start();
+}
+
+async function replaceAll(cluster: MadeUpCluster, drains: boolean): Promise<void> {
+  for (const number of [1, 2, 3]) await replaceMachine(cluster, `node-${number}`, `new-${number}`, drains);
+  if (drains) return;
+  // Without a drain, the only pod of the router dies with its machine.
+  expect(cluster.fleet.takeTexts()).toEqual([
+    expect.stringMatching(/^Critical: shop\.example cannot be reached/),
+    expect.stringMatching(/^Resolved: shop\.example/),
+  ]);
+}
+
+/** Starts a shop with visitors, whose third revision runs. */
+async function startShop(): Promise<{ cluster: MadeUpCluster; releaseBrokenPath: () => void }> {
+  const cluster = await MadeUpCluster.start(
+    { settings: { STARLING_ENTRANCES: 'notify' }, warmUp: '20s' },
+    (prepared) => {
+      prepared.ingress.sites.set('shop.example', { service: 'shop/web', isIngressRoute: true });
+      prepared.deploy(controller, 1, { calls: [] });
+      prepared.deploy('shop/web', 2, { calls: [] });
+    },
+  );
+  const visitors = ControllerCounts.of(cluster).addVisitors('shop.example', { perSecond: 6 });
+  for (const image of ['shop:2', 'shop:3']) {
+    cluster.edit('shop/web', { manager: 'kubectl-set', image });
+    await cluster.fleet.run('150s');
+  }
+  const releaseBrokenPath = (): void => {
+    cluster.edit('shop/web', { manager: 'kubectl-set', image: 'shop:4' });
+    // A router without a past would learn so small a share as usual.
+    visitors.brokenShare = 0.07;
+  };
+  return { cluster, releaseBrokenPath };
+}
+
+const brokenPathMessage =
+  /^Warning: requests to shop\.example are failing[^]*shop:4[^]*\nWay back: kubectl -n shop rollout undo deployment\/web --to-revision 3\b/;
+
+it.for([
+  ['a restart of all pods', restartAll],
+  ['the replacement of all machines', (cluster: MadeUpCluster) => replaceAll(cluster, true)],
+] as const)('after %s, every node lists the rollouts, and a broken path has its way back', async ([, disturb]) => {
+  const { cluster, releaseBrokenPath } = await startShop();
+  const { fleet } = cluster;
+  const rolloutsOn = async (from: string): Promise<string[]> =>
+    (await fleet.api('listChanges', { from })).changes.flatMap(({ type, time, text }) =>
+      type === 'rollout' ? `${time} ${text}` : [],
+    );
+  const before = await rolloutsOn('node-1');
+  expect(before).toHaveLength(2);
+
+  await disturb(cluster);
+  await fleet.run('30s');
+  for (const name of cluster.machineNames) expect(await rolloutsOn(name)).toEqual(before);
+  expect(fleet.takeTexts()).toEqual([]);
+  releaseBrokenPath();
+  await fleet.run('4m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(brokenPathMessage)]);
+});
+
+it('a restart of all pods just after a broken release keeps its change and its way back', async () => {
+  const { cluster, releaseBrokenPath } = await startShop();
+  releaseBrokenPath();
+  await cluster.fleet.run('20s');
+  await restartAll(cluster);
+  await cluster.fleet.run('5m');
+  expect(cluster.fleet.takeTexts()).toEqual([expect.stringMatching(brokenPathMessage)]);
 });

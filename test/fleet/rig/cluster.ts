@@ -79,6 +79,7 @@ export interface Workload {
   firstMachine?: number;
   pods: Pod[];
   rolledOutAtMs: number;
+  completedAtMs?: number;
   /** Set by `edit`. */
   declaration?: Declaration;
 }
@@ -210,6 +211,7 @@ export class MadeUpCluster {
   rollOut(name: string, fault?: PodFault): void {
     const workload = this.workload(name);
     Object.assign(workload, { fault, revision: workload.revision + 1, rolledOutAtMs: this.fleet.nowMs });
+    delete workload.completedAtMs;
   }
 
   /** Changes the template of a workload, and so rolls the workload out. */
@@ -269,7 +271,7 @@ export class MadeUpCluster {
   statuses(): ClusterWorkload[] {
     const deployments = [...this.workloads.values()].filter(({ isJob, customKind }) => isJob !== true && !customKind);
     return deployments.map(
-      ({ name, replicas, pods, revision, rolledOutAtMs, startupMs = 0, labels = {}, declaration }) => {
+      ({ name, replicas, pods, revision, rolledOutAtMs, completedAtMs, startupMs = 0, labels = {}, declaration }) => {
         const isRollingOut = pods.some((pod) => pod.revision !== revision);
         return {
           name,
@@ -281,6 +283,7 @@ export class MadeUpCluster {
           isPastDeadline: isRollingOut && this.fleet.nowMs - rolledOutAtMs > deadlineMs,
           revision: String(revision),
           revisionHistory: { latest: revision, isOfTemplate: true, limit: 10 },
+          ...(completedAtMs !== undefined && { completedAtMs: epochMs + completedAtMs }),
           startupMs,
           labels,
           ...(declaration !== undefined && { declaration }),
@@ -337,7 +340,9 @@ export class MadeUpCluster {
   #reconcile(workload: Workload): void {
     const { name, revision, replicas, fault } = workload;
     const current = workload.pods.filter((pod) => pod.revision === revision).slice(0, replicas);
-    const isDone = workload.recreates === true || current.filter(({ isReady }) => isReady).length >= replicas;
+    const isComplete = current.filter(({ isReady }) => isReady).length >= replicas;
+    if (isComplete) workload.completedAtMs ??= this.fleet.nowMs;
+    const isDone = workload.recreates === true || isComplete;
     workload.pods = [...current, ...workload.pods.filter((pod) => pod.revision !== revision && !isDone)];
     for (let index = current.length; index < replicas; index++) {
       if (this.isWebhookDead || fault === 'quota')

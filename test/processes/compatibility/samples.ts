@@ -69,6 +69,8 @@ import { stallsFile } from '../../../services/features/src/members/presence/stal
 import { decodeSilence, encodeSilence, silencesKind } from '../../../services/features/src/alerting/silences/record.js';
 import { removedMachinesFile } from '../../../services/features/src/past/series/removed-machines.js';
 import { lossesFile } from '../../../services/features/src/past/series/store/losses.js';
+import { workloadChangesFile } from '../../../services/features/src/kubernetes/workloads/lasting-changes.js';
+import { usualSharesFile } from '../../../services/features/src/traffic/requests/usual-shares.js';
 import { storedIncidents } from './incidents-sample.js';
 import { keptEvidence, note } from './report-samples.js';
 import { seriesSample } from './series-sample.js';
@@ -476,6 +478,14 @@ export const samples: Readonly<Record<string, Sample>> = {
     cuts: [{ metric: 'table_rows', untilMs: timeMs }],
     interruptions: [{ source: 'app shop/web', fromMs: timeMs, toMs: timeMs + 60_000 }],
   }),
+  'workload-changes.json': textSample(
+    (value) => formatState(workloadChangesFile, value),
+    (text) => parseState(workloadChangesFile, text),
+    { scope: 'a', reports: [{ name: 'shop/web', state: 'rollout', isOverdue: false, sinceMs: timeMs, reason: '' }] },
+  ),
+  'usual-requests.json': textSample(JSON.stringify, (text) => parseState(usualSharesFile, text), [
+    { name: 'shop.example', usual: { failed: 0.002, left: 0, slow: 0.01 }, atMs: timeMs, servedAtMs: timeMs },
+  ]),
   'removed-machines.json': textSample(JSON.stringify, (text) => parseState(removedMachinesFile, text), [
     { name: 'web-2', untilMs: timeMs },
   ]),

@@ -209,6 +209,8 @@ function cronJobOf({ metadata, spec, status = {} }: V1CronJob): ClusterCronJob {
 
 export function deploymentOf({ metadata, spec, status = {} }: V1Deployment): ClusterWorkload {
   const lacksPods = status.conditions?.some(isCreationFailure) === true;
+  const isObserved = status.observedGeneration === metadata?.generation;
+  const completion = status.conditions?.find(({ reason }) => reason === 'NewReplicaSetAvailable')?.lastUpdateTime;
   return {
     name: nameOf(metadata),
     kind: 'Deployment',
@@ -224,9 +226,10 @@ export function deploymentOf({ metadata, spec, status = {} }: V1Deployment): Clu
       .slice(0, 12),
     revisionHistory: {
       latest: Number(metadata?.annotations?.['deployment.kubernetes.io/revision']) || 0,
-      isOfTemplate: status.observedGeneration === metadata?.generation && (status.updatedReplicas ?? 0) > 0,
+      isOfTemplate: isObserved && (status.updatedReplicas ?? 0) > 0,
       limit: spec?.revisionHistoryLimit ?? 10,
     },
+    ...(isObserved && completion !== undefined && { completedAtMs: new Date(completion).getTime() }),
     labels: { ...spec?.template?.metadata?.labels, ...metadata?.labels },
     declaration: declarationOfWorkload(metadata, spec?.template),
     ...startupOf(spec?.template?.spec?.containers),

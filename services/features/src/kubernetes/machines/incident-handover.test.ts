@@ -2,7 +2,6 @@ import { incidentIdOf } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { completeFinding } from '../../core/finder.js';
 import type { LoggedIncident } from '../../core/incidents/incident.js';
-import { machinesKind } from '../../records/kubernetes/machines-record.js';
 import { incidentsToAdopt, summariesOf } from './incident-handover.js';
 
 const nowMs = 1_800_000_000_000;
@@ -27,11 +26,9 @@ it('a node adopts an incident once, and only if two nodes have it or only one ot
   expect(incidentsToAdopt([summariesOf([outage('shop', -1)])], [], nowMs)).toEqual([]);
 });
 
-it('the summaries of a long log fit into the record, and warnings push out no outage', () => {
-  const warnings = Array.from({ length: 100 }, (_, i) => outage(`${'long'.repeat(20)}-${i}`, 1, 'warning'));
+it('the summaries of a long log are limited, and warnings push out no outage', () => {
+  const warnings = Array.from({ length: 1_100 }, (_, i) => outage(`${'long'.repeat(5)}-${i}`, 1, 'warning'));
   const ended = summariesOf([...warnings, outage('shop', 500), { ...outage('blog', 1), outcome: 'open' }]);
   expect(ended.map(({ name }) => name).filter((name) => !name.startsWith('long'))).toEqual(['shop']);
-  const payload = machinesKind.encode({ scope: 'a', machines: [], ended });
-  expect(payload.length).toBeLessThan(machinesKind.maxBytes);
-  expect(machinesKind.decode(payload)).toEqual({ scope: 'a', machines: [], ended });
+  expect(ended).toHaveLength(1_000);
 });

@@ -1,50 +1,55 @@
 /**
  * Keeps the last incidents of a cluster whose machines are all replaced, as in the upgrade of a managed cluster.
  *
- * A node logs only the incidents that it sees, and its log is deleted with its machine. So the watchers of the cluster
- * publish summaries of their last incidents, and a node adds the summaries that two watchers have to its own log. When that
- * node becomes a watcher, it passes them on.
+ * A node logs only the incidents that it sees, and its log is deleted with its machine. So a node hands on summaries of its
+ * ended incidents, and adds the summaries that two peers have to its own log.
  */
 import { groupBy, parseIncidentId, printable } from '@starling/contract';
-import { Writer } from '@starling/gossip/format';
 import type { FeatureContext } from '../../core/feature.js';
 import { completeFinding } from '../../core/finder.js';
 import { kindOf } from '../../core/finding-kinds.js';
 import { describeIncident, findIncident, type LoggedIncident } from '../../core/incidents/incident.js';
-import { type EndedIncident, endedIncidentField, maxEndedIncidents } from '../../records/kubernetes/ended-incidents.js';
-import { machinesKind } from '../../records/kubernetes/machines-record.js';
+import { type StateDeclaration, stored } from '../../core/state.js';
+import { type EndedIncident, outcomes, severities, subjectTypes } from '../../records/kubernetes/ended-incidents.js';
 
-type Context = Pick<FeatureContext, 'network' | 'past' | 'clock' | 'scheduler' | 'self'>;
+const maxIncidents = 1_000;
+const maxSummaryBytes = 500_000;
 
-/** The summaries leave a third of the record to the reports about machines. */
-const maxBytes = 4_000;
-/** A new node gets the records of all watchers within this time. */
-const settleMs = 10_000;
-const refreshMs = 30_000;
+/** The incident log has its own files, so this declaration gives only the form in which the summaries are handed on. */
+const endedIncidents: StateDeclaration<readonly EndedIncident[]> = {
+  content: 'ended incidents',
+  name: 'ended-incidents',
+  maxBytes: 2 ** 20,
+  schema: stored.list(
+    stored.object({
+      id: stored.text,
+      startMs: stored.time,
+      endMs: stored.time,
+      outcome: { enum: outcomes },
+      severity: { enum: severities },
+      subjectType: { enum: subjectTypes },
+      node: stored.text,
+      name: stored.text,
+      cause: stored.text,
+      findingId: stored.text,
+      title: stored.text,
+      text: stored.text,
+    }),
+  ),
+};
 
-/** Starts to adopt the incidents of other nodes. Returns a function that gives the summaries of this node. */
-export function startIncidentHandover(context: Context, scope: string): () => readonly EndedIncident[] {
-  const { network, past, clock, scheduler, self } = context;
-  let isDue = false;
-  let latest = { atMs: Number.NEGATIVE_INFINITY, summaries: [] as readonly EndedIncident[] };
-  const adopt = (): void => {
-    isDue = false;
-    const lists = network.statuses().flatMap(({ id, state }) => {
-      const record = id !== self.id && state === 'alive' ? network.record(machinesKind, id) : undefined;
-      return record?.scope === scope ? [record.ended ?? []] : [];
-    });
-    past.adopt?.(incidentsToAdopt(lists, past.logged(), clock.now().wallMs));
-  };
-  network.onRecord(machinesKind, (node, { ended = [] }) => {
-    if (isDue || node === self.id || ended.length === 0) return;
-    isDue = true;
-    scheduler.after(settleMs, adopt);
+export function handOverIncidents({
+  handOver,
+  past,
+  clock,
+}: Pick<FeatureContext, 'handOver' | 'past' | 'clock'>): void {
+  handOver(endedIncidents, {
+    current: () => summariesOf(past.logged()),
+    adopt: (copies) => {
+      const lists = copies.map((copy) => copy.slice(0, maxIncidents));
+      past.adopt?.(incidentsToAdopt(lists, past.logged(), clock.now().wallMs));
+    },
   });
-  return () => {
-    const atMs = clock.now().monotonicMs;
-    if (atMs - latest.atMs >= refreshMs) latest = { atMs, summaries: summariesOf(past.logged()) };
-    return latest.summaries;
-  };
 }
 
 /** Returns the newest critical incidents, and then the newest warnings, as far as they fit. */
@@ -57,13 +62,9 @@ export function summariesOf(logged: readonly LoggedIncident[]): EndedIncident[] 
       return outcome !== 'open' && isOwnIncident;
     })
     .sort((a, b) => rankOf(a) - rankOf(b) || b.startMs - a.startMs)
-    .slice(0, maxEndedIncidents)
+    .slice(0, maxIncidents)
     .map(summaryOf)
-    .filter((summary) => {
-      const writer = new Writer();
-      endedIncidentField.write(writer, summary);
-      return (bytes += writer.finish().length) <= maxBytes;
-    });
+    .filter((summary) => (bytes += Buffer.byteLength(JSON.stringify(summary))) <= maxSummaryBytes);
 }
 
 function summaryOf(incident: LoggedIncident): EndedIncident {
@@ -87,7 +88,7 @@ function summaryOf(incident: LoggedIncident): EndedIncident {
 
 /**
  * Returns the incidents that the log lacks. Two nodes must have each incident, so that one member cannot invent a past.
- * @param lists the summaries of each other node of the cluster
+ * @param lists the summaries of each peer
  */
 export function incidentsToAdopt(
   lists: readonly (readonly EndedIncident[])[],
@@ -101,9 +102,10 @@ export function incidentsToAdopt(
   for (const alike of groupBy(claims, ({ incident }) => incident.finding.key).values()) {
     const known = logged.filter(({ finding }) => finding.key === alike[0].incident.finding.key);
     for (const { publisher, incident } of alike) {
+      if (known.some((other) => overlap(other, incident))) continue;
       const isSame = (other: LoggedIncident): boolean => findIncident([other], incident.id) !== undefined;
       const isConfirmed = alike.some((other) => other.publisher !== publisher && isSame(other.incident));
-      if ((lists.length > 1 && !isConfirmed) || known.some((other) => overlap(other, incident))) continue;
+      if (lists.length > 1 && !isConfirmed) continue;
       known.push(incident);
       adopted.push(incident);
     }

@@ -13,7 +13,7 @@ import { readDuration, setting } from '@starling/runtime';
 import { containerSettings, daemonSetSettings } from '../../platform/kubernetes/settings.js';
 import { type Feature, FeatureStartError, type Reading, type RunningFeature } from '../../core/feature.js';
 import { kubeletGraph, machineFindings, reviewAbsences } from './findings.js';
-import { startIncidentHandover } from './incident-handover.js';
+import { handOverIncidents } from './incident-handover.js';
 import { kubeletDiskReadings, quietImageCache } from './kubelet-disk.js';
 import { schedulingHandler } from './scheduling.js';
 import { watchMachines } from './watcher.js';
@@ -36,8 +36,8 @@ export const machinesFeature: Feature<typeof settings> = {
     const { daemonSet, machineGrace, containers } = context.settings;
     const cluster = daemonSet === null ? undefined : context.machine.cluster(daemonSet);
     if (cluster === null) throw new FeatureStartError('STARLING_DAEMON_SET needs STARLING_MACHINE');
-    const endedIncidents = cluster && startIncidentHandover(context, cluster.scope);
-    const watcher = cluster && watchMachines(context, cluster, machineGrace, containers !== 'off', endedIncidents);
+    if (cluster !== undefined) handOverIncidents(context);
+    const watcher = cluster && watchMachines(context, cluster, machineGrace, containers !== 'off');
     const hasKubelet = context.machine.root !== '' && 'KUBERNETES_SERVICE_HOST' in process.env;
     let kubeletDisks: readonly Reading[] = [];
     return {

@@ -1,7 +1,6 @@
 /** Runs on the elected watchers: compares the machines that Kubernetes lists with the nodes that gossip knows. */
 import type { FeatureContext } from '../../core/feature.js';
 import type { Cluster, ClusterSnapshot, ClusterWatch } from '../../platform/kubernetes/cluster.js';
-import type { EndedIncident } from '../../records/kubernetes/ended-incidents.js';
 import { machinesKind, type MachinesRecord, type MachineState } from '../../records/kubernetes/machines-record.js';
 import {
   ClusterWatcher,
@@ -20,27 +19,19 @@ type Context = WatcherContext & Pick<FeatureContext, 'retire'>;
  * many such requests are sent at a time.
  */
 const maxLookups = 16;
-/** More reports than this need the room of the last incidents in the record. */
-const maxReportsBesideIncidents = 10;
 
 export function watchMachines(
   context: Context,
   cluster: Cluster,
   graceMs: number,
   evictions: boolean = false,
-  endedIncidents: () => readonly EndedIncident[] = () => [],
 ): ClusterWatcher<MachinesRecord, MachineState> {
-  let reporter: MachineReporter | undefined;
   return new ClusterWatcher(context, cluster, {
     subject: 'machines',
     kind: machinesKind,
     idleIntervalMs: 15_000,
-    startReporter: (opened) => (reporter = new MachineReporter(context, cluster, opened.watch({ evictions }), graceMs)),
-    recordOf: (common, reports) => {
-      const hasRoom = reporter?.isStopped === false && reports.length <= maxReportsBesideIncidents;
-      const ended = hasRoom ? endedIncidents() : [];
-      return { ...common, machines: reports, ...(ended.length > 0 && { ended }) };
-    },
+    startReporter: (opened) => new MachineReporter(context, cluster, opened.watch({ evictions }), graceMs),
+    recordOf: (common, reports) => ({ ...common, machines: reports }),
   });
 }
 
@@ -59,10 +50,6 @@ class MachineReporter implements Reporter<MachineState> {
     this.#watch = watch;
     this.#graceMs = graceMs;
     this.#inquiries = new Inquiries(cluster);
-  }
-
-  get isStopped(): boolean {
-    return this.#isStopped;
   }
 
   async report({

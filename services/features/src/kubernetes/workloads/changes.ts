@@ -1,11 +1,11 @@
 /**
- * Runs on the elected watchers: keeps the rollouts, stops and scalings of the last day, and chooses which of them are
- * published. A large cluster has more changes than fit into a record, so the changes that can explain a fault come first.
+ * Keeps the rollouts, stops and scalings of the last day, and chooses which of them an elected watcher
+ * publishes. A large cluster has more changes than fit into a record, so the changes that can explain a fault come first.
  */
 import { groupBy } from '@starling/contract';
 import type { ApplicationMap } from '../../records/kubernetes/pod-edges.js';
 import { keyOf } from '../../records/kubernetes/reports.js';
-import type { WorkloadReport } from '../../records/kubernetes/workloads-record.js';
+import type { WorkloadReport, WorkloadState } from '../../records/kubernetes/workloads-record.js';
 
 export const changeLimits = {
   kept: 5_000,
@@ -23,7 +23,14 @@ export const changeLimits = {
   detailed: 8,
   /** A rollout that is being repaired has a few reports of changed fields. */
   detailsOfObject: 3,
+  /** The reports about former revisions, of which two describe one revision. */
+  revisions: 400,
 } as const;
+
+const changeStates: readonly WorkloadState[] = ['rollout', 'stopped', 'scaled', 'changed', 'settled'];
+const revisionStates: readonly WorkloadState[] = ['ran', 'replaced'];
+/** A report that is dated further ahead would never be replaced. */
+const clockToleranceMs = 60_000;
 
 export interface ChangeRound {
   /** The workloads that are dead or stuck, whose calls fail, or whose Service has a fault. */
@@ -41,6 +48,39 @@ export class ChangeLog {
   #changes: readonly WorkloadReport[] = [];
   /** The reports of changed fields, and of the ends of rollouts. Newest first. */
   #details: readonly WorkloadReport[] = [];
+
+  /** The agreed reports about former revisions, by their keys. The latest addition comes last. */
+  readonly #revisions = new Map<string, WorkloadReport>();
+
+  get revisions(): WorkloadReport[] {
+    return [...this.#revisions.values()];
+  }
+
+  /** The revisions, and then the changes, newest first. */
+  get all(): WorkloadReport[] {
+    return [...this.revisions, ...[...this.#changes, ...this.#details].sort((a, b) => b.sinceMs - a.sinceMs)];
+  }
+
+  /** Adds the changes and revisions among the reports of other nodes. An older change does not replace a newer change. */
+  inherit(reports: readonly WorkloadReport[], nowMs: number): void {
+    const past = reports.filter(({ sinceMs }) => sinceMs <= nowMs + clockToleranceMs);
+    for (const report of past.filter(({ state }) => revisionStates.includes(state)))
+      // A report has no facts while the watchers disagree.
+      if (report.state === 'ran' || report.facts?.change !== undefined) this.#revisions.set(keyOf(report), report);
+    for (const key of [...this.#revisions.keys()].slice(0, -changeLimits.revisions)) this.#revisions.delete(key);
+    const changes = past.filter(({ state }) => changeStates.includes(state));
+    const names = new Set(changes.map(({ name }) => name));
+    const known = [...this.#changes, ...this.#details].filter(({ name }) => names.has(name));
+    const timesMs = new Map(known.map((report) => [keyOf(report), report.sinceMs]));
+    const news = changes.filter((change) => change.sinceMs > (timesMs.get(keyOf(change)) ?? -1));
+    if (news.length > 0) this.add(news, nowMs);
+  }
+
+  /** Forgets the changes of the objects that are no longer watched. */
+  retain(isWatched: (name: string) => boolean): void {
+    this.#changes = this.#changes.filter(({ name }) => isWatched(name));
+    this.#details = this.#details.filter(({ name }) => isWatched(name));
+  }
 
   add(changes: readonly WorkloadReport[], nowMs: number): void {
     const isDetail = ({ state }: WorkloadReport): boolean => state === 'changed' || state === 'settled';

@@ -26,6 +26,7 @@ import { selectionReports } from '../../records/kubernetes/watched-workloads.js'
 import { noteBlindSpot, noteRead } from '../../core/blind-spots.js';
 import { maxReportedCronJobs } from './cron-jobs.js';
 import { workloadFindings, workloadGraph } from './findings.js';
+import { openChangeLog } from './lasting-changes.js';
 import { noPods, WorkloadListing } from './listing.js';
 import { WorkloadReporter } from './reporter.js';
 import { dnsCheck } from './services.js';
@@ -66,7 +67,7 @@ export const workloadsFeatureWith = (
   silencedLabelKeys: (context: Pick<FeatureContext, 'network'>) => string[],
 ): Feature<typeof settings> => ({
   settings,
-  start: (context): RunningFeature => {
+  start: async (context): Promise<RunningFeature> => {
     const { daemonSet, workloads, workloadNamespaces, workloadGrace, applications, dnsService } = context.settings;
     const presenting = { findings: derived(workloadFindings), graph: workloadGraph };
     const cluster = daemonSet === null || workloads === 'off' ? null : context.machine.cluster(daemonSet);
@@ -102,6 +103,7 @@ export const workloadsFeatureWith = (
           .findings()
           .flatMap(({ owners = [] }) => owners.map(({ namespace, workload = '' }) => `${namespace}/${workload}`)),
     };
+    const changes = await openChangeLog(context, cluster.scope);
     let reporter: WorkloadReporter | undefined;
     const listing = new WorkloadListing(
       cluster,
@@ -113,7 +115,7 @@ export const workloadsFeatureWith = (
       subject: 'workloads',
       kind: workloadsKind,
       idleIntervalMs: 5_000,
-      startReporter: (opened) => (reporter = new WorkloadReporter(listing.watchForReporter(opened), options)),
+      startReporter: (opened) => (reporter = new WorkloadReporter(listing.watchForReporter(opened), options, changes)),
       recordOf: (common, found) => {
         const forbidden = found.length === 0 ? [] : (reporter?.forbiddenNamespaces ?? []);
         const selection = [workloadNamespaces, ...forbidden.map((namespace) => `!${namespace}`)].join();

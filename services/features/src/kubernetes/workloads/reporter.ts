@@ -65,7 +65,6 @@ export const workloadLimits = {
 const problemStates: readonly WorkloadState[] = ['died', 'down', 'stuck'];
 /** The facts that the text of a finding uses. Every reported problem comes with these facts while the record has room. */
 const briefDetails = ['container', 'initContainer', 'exitCode'];
-const changeStates: readonly WorkloadState[] = ['rollout', 'stopped', 'scaled', 'changed', 'settled'];
 
 export class WorkloadReporter implements Reporter<WorkloadState> {
   /** The namespaces that the latest round has left out for lack of a right. */
@@ -82,14 +81,15 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
   readonly #blocked = new SustainedSet<string>();
   /** The workloads by name; null until the first listing. */
   #histories: ReadonlyMap<string, WorkloadHistory> | null = null;
-  readonly #changes = new ChangeLog();
+  readonly #changes: ChangeLog;
   readonly #revisions = new RevisionLog();
   readonly #declared = new DeclaredChanges();
   readonly #policies = new NetworkPolicyChanges();
   /** The Unix time of the previous round. */
   #followedAtMs = 0;
 
-  constructor(watch: WorkloadWatch, options: ReporterOptions) {
+  constructor(watch: WorkloadWatch, options: ReporterOptions, changes: ChangeLog = new ChangeLog()) {
+    this.#changes = changes;
     this.#watch = watch;
     this.#options = options;
     this.#pods = new Lookups((pod) => watch.readPod(pod), workloadLimits.pods);
@@ -249,12 +249,14 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
       ...this.#declared.ofObjects(objects, workloads, rolloutAtMs).filter(({ name }) => this.#isSelected(name)),
       ...this.#policies.report(networkPolicies, workloads, rolloutAtMs).filter(({ name }) => this.#isSelected(name)),
     );
-    this.#changes.add(before === null ? agreed.filter(({ state }) => changeStates.includes(state)) : changes, nowMs);
+    this.#changes.add(changes, nowMs);
+    this.#changes.retain((name) => this.#isSelected(name));
     this.#revisions.update(
       Array.from(histories.values(), ({ workload }) => workload),
       rolloutAtMs,
       nowMs,
     );
+    this.#revisions.inherit(this.#changes.revisions);
     this.#histories = histories;
     return histories;
   }

@@ -2,9 +2,16 @@
  * Runs on the elected watchers: remembers from when to when all pods of a workload had one template, and how to return to that
  * template. A watcher does not know whether a site has worked. Every node compares these times with the probes instead.
  */
+import { groupBy } from '@starling/contract';
 import { isNeededForWayBack, type NamedChange } from '../../core/named-changes.js';
 import { type ClusterWorkload, type Declaration, repositoryFieldOf } from '../../platform/kubernetes/cluster.js';
-import { type ChangeFacts, noDetails, withinRecordLimits } from '../../records/kubernetes/declared-change.js';
+import {
+  type ChangeFacts,
+  type FieldChange,
+  noDetails,
+  withinRecordLimits,
+} from '../../records/kubernetes/declared-change.js';
+import { formerRevisionsOf } from '../../records/kubernetes/former-revisions.js';
 import { fact, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
 import { differencesOf, originOf, undoOfRollout } from './declared-changes.js';
 
@@ -19,11 +26,22 @@ export const revisionLimits = {
   statusLagMs: 6_000,
 } as const;
 
+/** Stands for the differences between an inherited revision and a template that has changed again since. */
+const unknownField: FieldChange = {
+  field: 'the template',
+  container: '',
+  edit: 'hidden',
+  from: '',
+  to: '',
+  isMasked: false,
+};
+
 interface Run {
   /** All watchers give a run the same id. */
   readonly id: string;
   readonly template: string;
-  readonly declaration: Declaration;
+  /** A declaration has hashes of possible secrets, and is not handed on. So an inherited run has the agreed difference. */
+  readonly source: { readonly declaration: Declaration } | { readonly difference: ChangeFacts };
   readonly sinceMs: number;
   readonly untilMs: number;
   /** The number of the revision, or 0 if it is unknown. Kubernetes gives a template that returns a new number. */
@@ -32,7 +50,8 @@ interface Run {
 
 interface Followed {
   workload: ClusterWorkload;
-  /** The Unix time at which the present template was first seen. */
+  readonly followedSinceMs: number;
+  /** The Unix time at which the template was last seen to change, or 0. */
   changedAtMs: number;
   /** The author of the present template. */
   manager: string;
@@ -55,9 +74,10 @@ export class RevisionLog {
       if (declaration === undefined || revision === '') continue;
       const known = this.#followed.get(name) ?? {
         workload,
+        followedSinceMs: nowMs,
         changedAtMs: 0,
         manager: '',
-        sinceMs: null,
+        sinceMs: completionOf(workload, nowMs),
         latestNumber: 0,
         runs: [],
       };
@@ -65,11 +85,29 @@ export class RevisionLog {
       noteTemplate(known, workload, atMs, nowMs);
       if (revisionHistory?.isOfTemplate === true) known.latestNumber = revisionHistory.latest;
       else known.latestNumber = Math.max(known.latestNumber, revisionHistory?.latest ?? 0);
-      for (const run of known.runs) if (run.template === revision) run.number = numberOf(workload);
+      for (const run of known.runs) if (run.template === templateOf(workload)) run.number = numberOf(workload);
       if (!isRollingOut && ready > 0 && nowMs - known.changedAtMs >= revisionLimits.statusLagMs)
         known.sinceMs ??= nowMs;
     }
     this.#followed = followed;
+  }
+
+  /** Adds the revisions that ended before this watcher followed their workloads, given the reports of earlier watchers. */
+  inherit(reports: readonly WorkloadReport[]): void {
+    for (const [name, own] of groupBy(reports, (report) => report.name)) {
+      const known = this.#followed.get(name);
+      if (known === undefined) continue;
+      // Until this watcher sees a change of the template itself, the other watchers know better.
+      if (known.changedAtMs === 0) known.runs = [];
+      for (const { id, sinceMs, untilMs, difference } of formerRevisionsOf(own)) {
+        if (untilMs >= known.followedSinceMs || known.runs.some((run) => run.id === id)) continue;
+        const [template = '', firstNumber] = id.split(' ');
+        const agreedNumber = Number(difference.undo === 'rollout' ? difference.argument : firstNumber) || 0;
+        const number = template === templateOf(known.workload) ? numberOf(known.workload) : agreedNumber;
+        known.runs.push({ id, template, source: { difference }, sinceMs, untilMs, number });
+      }
+      known.runs.sort((a, b) => a.untilMs - b.untilMs);
+    }
   }
 
   /** Forgets the old revisions, and returns the reports about the workloads with a named change, and about the others. */
@@ -82,7 +120,8 @@ export class RevisionLog {
       const kept = new Set([...needed.slice(-ofWorkload), ...recent.slice(-ofWorkload)]);
       known.runs = known.runs.filter((run) => kept.has(run));
     }
-    changed.sort((a, b) => b.changedAtMs - a.changedAtMs || (a.workload.name < b.workload.name ? -1 : 1));
+    const latestOf = ({ changedAtMs, runs }: Followed): number => Math.max(changedAtMs, runs.at(-1)?.untilMs ?? 0);
+    changed.sort((a, b) => latestOf(b) - latestOf(a) || (a.workload.name < b.workload.name ? -1 : 1));
     const isNamed = ({ workload }: Followed): boolean => named.some(({ subject }) => subject === workload.name);
     return {
       urgent: changed.filter(isNamed).slice(0, workloads).flatMap(reportsOf),
@@ -103,13 +142,23 @@ function noteTemplate(known: Followed, workload: ClusterWorkload, atMs: number, 
   if (hasNewFields) known.manager = originOf(before, after).manager;
   if (sinceMs !== null) {
     const number = numberOf(earlier);
-    const id = `${earlier.revision.slice(-12)} ${number}`;
-    const run = { id, template: earlier.revision, declaration: before, sinceMs, untilMs: atMs, number };
+    const template = templateOf(earlier);
+    const id = `${template} ${number}`;
+    const run = { id, template, source: { declaration: before }, sinceMs, untilMs: atMs, number };
     known.runs = [...known.runs.filter((other) => other.id !== id), run];
   }
   known.changedAtMs = nowMs;
   known.sinceMs = null;
   known.latestNumber += 1;
+}
+
+/** Returns since when all pods have had the present template, if Kubernetes tells that time. */
+function completionOf({ completedAtMs, isRollingOut }: ClusterWorkload, nowMs: number): number | null {
+  return completedAtMs === undefined || isRollingOut ? null : Math.min(completedAtMs, nowMs);
+}
+
+function templateOf({ revision }: ClusterWorkload): string {
+  return revision.slice(-12);
 }
 
 function numberOf({ revisionHistory }: ClusterWorkload): number {
@@ -125,8 +174,14 @@ function reportsOf(known: Followed): WorkloadReport[] {
   ]);
 }
 
-function differenceOf(run: Run, present: Declaration, { workload, manager, latestNumber }: Followed): ChangeFacts {
-  const fields = differencesOf(run.declaration, present);
+function differenceOf(run: Run, present: Declaration, known: Followed): ChangeFacts {
+  const { workload, manager, latestNumber, changedAtMs } = known;
+  const { source } = run;
+  const hasReturned = run.template === templateOf(workload);
+  if ('difference' in source && changedAtMs === 0)
+    return hasReturned ? { ...source.difference, undo: '', argument: '', fields: [] } : source.difference;
+  const unknownFields = hasReturned ? [] : [unknownField];
+  const fields = 'declaration' in source ? differencesOf(source.declaration, present) : unknownFields;
   const common = { ...noDetails, type: 'rollout', kind: workload.kind, manager } as const;
   const change = { ...common, ...undoOfRollout(manager, present, fields) };
   if (change.undo !== 'rollout') return change;

@@ -50,6 +50,12 @@ export const seriesFeature: Feature<typeof settings> = {
     const savedLosses = await context.state(lossesFile);
     const store = new SeriesStore(context.blockStorage, seriesLimit, new Losses(savedLosses.loaded));
     savedLosses.track(() => store.losses.saved, saveLossesMs);
+    context.handOver(removedMachinesFile, {
+      current: () => removed.list,
+      adopt: (copies) => {
+        for (const copy of copies) removed.add(copy.filter(({ untilMs }) => untilMs <= clock.now().wallMs));
+      },
+    });
     const ownAnswers = new OwnAnswers({ ...context, self, store, hidesNames: consumers === 'false' });
     const asker = new Asker({ ...context, self, ownAnswers });
     return {

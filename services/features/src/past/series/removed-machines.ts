@@ -18,6 +18,8 @@ export const removedMachinesFile: StateDeclaration<readonly RemovedMachine[]> = 
 
 /** The latest removals cover the times of all earlier removals. */
 const maxRemoved = 16;
+/** Two nodes date one removal at most this far apart. */
+const sameRemovalMs = 10_000;
 const maxAbsent = 1_024;
 
 export class RemovedMachines {
@@ -45,7 +47,16 @@ export class RemovedMachines {
   #remove(id: NodeId, nowMs: number): void {
     const { name, untilMs } = this.#absent.get(id) ?? { name: '', untilMs: nowMs };
     this.#absent.delete(id);
-    const all = [...this.list, { name, untilMs: Math.max(0, Math.round(untilMs)) }];
+    this.add([{ name, untilMs: Math.max(0, Math.round(untilMs)) }]);
+  }
+
+  /** Adds the removals that are not known yet. A removal only marks a time as incomplete, so the word of one peer is enough. */
+  add(machines: readonly RemovedMachine[]): void {
+    const all = [...this.list];
+    for (const { name, untilMs } of machines.slice(0, maxRemoved))
+      if (!all.some((known) => known.name === name && known.untilMs > untilMs - sameRemovalMs))
+        all.push({ name, untilMs });
+    if (all.length === this.list.length) return;
     this.list = all.sort((a, b) => b.untilMs - a.untilMs).slice(0, maxRemoved);
     this.#state.track(() => this.list);
     void this.#state.save();

@@ -115,6 +115,8 @@ export interface ClusterWorkload {
     /** How many former revisions Kubernetes keeps. */
     readonly limit: number;
   };
+  /** The Unix time at which the rollout of the present template was complete. Only a Deployment tells that time. */
+  readonly completedAtMs?: number;
   /** How long the startup probes allow a pod to start. Absent without such a probe. */
   readonly startupMs?: number;
   /** The labels of the workload and of its pod template. */

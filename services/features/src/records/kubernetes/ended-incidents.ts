@@ -1,9 +1,9 @@
-/** The summary of an incident that has ended, which the machines record carries to new nodes (PROTOCOL 4.17). */
+/** The summary of an incident that has ended. The machines record of release 0.7.0 carries such summaries (PROTOCOL 4.17). */
 import { field } from '../fields.js';
 
-const subjectTypes = ['node', 'pair', 'zone', 'network'] as const;
-const severities = ['warning', 'critical'] as const;
-const outcomes = ['resolved', 'replaced', 'removed', 'withdrawn', 'unknown'] as const;
+export const subjectTypes = ['node', 'pair', 'zone', 'network'] as const;
+export const severities = ['warning', 'critical'] as const;
+export const outcomes = ['resolved', 'replaced', 'removed', 'withdrawn', 'unknown'] as const;
 
 export interface EndedIncident {
   readonly id: string;
@@ -22,9 +22,9 @@ export interface EndedIncident {
   readonly text: string;
 }
 
-export const maxEndedIncidents = 20;
+const maxEndedIncidents = 20;
 
-export const endedIncidentField = field.object<EndedIncident>({
+const endedIncidentField = field.object<EndedIncident>({
   id: field.text(32),
   startMs: field.time,
   endMs: field.time,

@@ -14,12 +14,12 @@ export interface FormerRevision {
 }
 
 /** Returns the former revisions, oldest first, given the reports about one workload. */
-export function formerRevisionsOf(reports: readonly Report[]): FormerRevision[] {
+export function formerRevisionsOf(reports: readonly Report[]): (FormerRevision & { readonly id: string })[] {
   return reports
-    .flatMap(({ state, reason, sinceMs: untilMs, facts }): FormerRevision | [] => {
+    .flatMap(({ state, reason, sinceMs: untilMs, facts }) => {
       if (state !== 'replaced' || facts?.change === undefined) return [];
       const start = reports.find((other) => other.state === 'ran' && other.reason === reason);
-      return { sinceMs: start?.sinceMs ?? untilMs, untilMs, difference: facts.change };
+      return { id: reason, sinceMs: start?.sinceMs ?? untilMs, untilMs, difference: facts.change };
     })
     .sort((a, b) => a.untilMs - b.untilMs);
 }

@@ -30,7 +30,7 @@ export type MachineReport = Report<MachineState>;
 export interface MachinesRecord extends WatcherRecord {
   /** The machines with a problem. Empty unless this node is among the few that watch the Kubernetes API. */
   readonly machines: readonly MachineReport[];
-  /** The last incidents of a watcher. Releases up to 0.6.0 neither publish nor read them. */
+  /** The last incidents of a watcher. Only release 0.7.0 publishes them. */
   readonly ended?: readonly EndedIncident[];
 }
 

@@ -49,6 +49,7 @@ import { requestsFile, type SavedCounter } from './saved-counters.js';
 import { addRequestMetrics, RequestSeries } from './series.js';
 import type { SourcePlan } from './sources.js';
 import { UncountedSites } from './uncounted-sites.js';
+import { openUsualShares, type UsualOf } from './usual-shares.js';
 import { derived } from '../../records/derived.js';
 
 const settings = {
@@ -107,7 +108,8 @@ export const requestsFeature: Feature<typeof settings> = {
       noteBlindSpot(context, 'real requests', 'STARLING_REQUESTS=false', 'switched-off');
     if (!requests || (finder === null && requestsFrom === null)) return hooks;
     const own = (counting = new Counting(context, scope, finder, await context.state(requestsFile)));
-    context.scheduler.every(stepMs, () => own.step());
+    const usualOf = scope === '' ? undefined : await openUsualShares(context);
+    context.scheduler.every(stepMs, () => own.step(usualOf));
     return {
       ...hooks,
       series: () => own.series.readings,
@@ -162,7 +164,7 @@ class Counting {
     this.#troubleUntilMs = this.#context.clock.now().monotonicMs + troubleMs;
   }
 
-  async step(): Promise<void> {
+  async step(usualOf: UsualOf | undefined): Promise<void> {
     const context = this.#context;
     const { machine, network, self, clock } = context;
     const isSearching = this.#hasHadRouter || this.#scope !== '' || this.#stepCount++ % machine.pace(searchSteps) === 0;
@@ -191,6 +193,7 @@ class Counting {
       sites,
       criticalShare: context.settings.requestsCritical,
       others,
+      usualOf,
     });
     const { all, isOverfull } = this.counters;
     const isProbeFailing = all.some((counter) => counter.sites.some((site) => sites.isFailing(site)));

@@ -11,7 +11,8 @@ import { CounterJudge } from './counter-judge.js';
 import { addCounts, type Counter, noCounts, stepMs } from './counts.js';
 import type { Router } from './router.js';
 import type { SavedCounter } from './saved-counters.js';
-import { nextServedSpan, type ServedSpan } from './served-span.js';
+import { nextServedSpan, type ServedSpan, servedSpanAt } from './served-span.js';
+import type { UsualOf } from './usual-shares.js';
 
 export interface OwnCounter extends Attribution, ServedSpan {
   readonly unit: string;
@@ -32,6 +33,7 @@ export interface CountingStep {
   readonly criticalShare: number;
   /** Returns the counters of the other machines. */
   readonly others: () => readonly PlacedCounter[];
+  readonly usualOf?: UsualOf | undefined;
 }
 
 export const maxCounters = 5_000;
@@ -77,7 +79,8 @@ export class OwnCounters {
         this.isOverfull = true;
         continue;
       }
-      const judge = known?.judge ?? newJudge(router.isPod ? othersOf(attribution.name) : []);
+      const inherited = router.isPod ? step.usualOf?.(attribution.name) : undefined;
+      const judge = known?.judge ?? (inherited ? CounterJudge.inheriting(inherited.usual) : new CounterJudge());
       const { name, sites } = known !== undefined && keepsSites(known, attribution, step.sites) ? known : attribution;
       judge.step({
         counts: ofKey.reduce((sum, one) => addCounts(sum, one.counter.counts), noCounts()),
@@ -88,7 +91,11 @@ export class OwnCounters {
         isUnproven: sites.length > 0 && sites.every((site) => step.sites.isUnproven(site)),
         criticalShare: step.criticalShare,
       });
-      const served = nextServedSpan(known ?? {}, judge.describe(step.nowMs).state, step.nowMs);
+      const served = nextServedSpan(
+        known ?? servedSpanAt(inherited?.servedAtMs ?? 0),
+        judge.describe(step.nowMs).state,
+        step.nowMs,
+      );
       this.#counters.set(key, {
         ...attribution,
         ...served,
@@ -152,9 +159,4 @@ function isClosed({ sites, isOfRouter }: Attribution, known: KnownSites): boolea
 
 function isDormant(site: string, sites: KnownSites): boolean {
   return sites.isClosed(site) || sites.isUnproven(site);
-}
-
-function newJudge(others: readonly PlacedCounter[]): CounterJudge {
-  const teacher = others.find(({ state, alarm }) => state !== 'learning' && (alarm !== null || state !== 'missing'));
-  return teacher === undefined ? new CounterJudge() : CounterJudge.inheriting(teacher.usual);
 }

@@ -26,6 +26,11 @@ export function nextServedSpan(
   };
 }
 
+/** Returns the span of a counter that was in the state `usual` at a Unix time. The time 0 gives no span. */
+export function servedSpanAt(atMs: number): ServedSpan {
+  return { servedSinceMs: Math.max(0, atMs - coveredMs), servedUntilMs: atMs };
+}
+
 /** The first bad answers raise no doubt yet, so the series ends before the step with which the alarm begins. */
 export function passesOfCounter(counter: PlacedCounter, { localTime }: FinderView): PassSeries[] {
   const { node, alarm, servedSinceMs = 0, servedUntilMs = 0 } = counter;

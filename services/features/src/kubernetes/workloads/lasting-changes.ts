@@ -1,0 +1,70 @@
+/**
+ * Lets the changes and the former revisions of workloads outlast the watchers. Every node of the cluster notes the reports on
+ * which the watchers agree, stores them, and hands them on. A node that is elected later publishes these reports again.
+ */
+import { toHex } from '@starling/gossip/format';
+import type { FeatureContext } from '../../core/feature.js';
+import { currentViewOf } from '../../core/finder.js';
+import { confirmedEntries } from '../../core/replicated/confirmed-entries.js';
+import { decodeStored, type StateDeclaration, stored } from '../../core/state.js';
+import type { Task } from '../../platform/scheduler.js';
+import { keyOf } from '../../records/kubernetes/reports.js';
+import { reportedClusters, type WorkloadReport, workloadsKind } from '../../records/kubernetes/workloads-record.js';
+import { ChangeLog } from './changes.js';
+
+interface ClusterChanges<Report = WorkloadReport> {
+  readonly scope: string;
+  /** Newest first. */
+  readonly reports: readonly Report[];
+}
+
+/** The newest reports are stored up to this size, which holds a rollout of each of 1,000 workloads. */
+const maxReportBytes = 400_000;
+const saveIntervalMs = 5 * 60_000;
+/** The records of the watchers arrive together, and are read once. */
+const batchMs = 1_000;
+
+export const workloadChangesFile: StateDeclaration<ClusterChanges, ClusterChanges<string>> = {
+  name: 'workload-changes.json',
+  maxBytes: 2 ** 20,
+  content: 'changes of workloads',
+  schema: stored.object({ scope: stored.text, reports: stored.list(stored.text) }),
+  toStored: ({ scope, reports }) => {
+    let bytes = 0;
+    const payloads = reports
+      .map((report) => workloadsKind.encode({ scope: '', isNotifying: false, reports: [report] }))
+      .filter(({ length }) => (bytes += length) <= maxReportBytes);
+    return { scope, reports: payloads.map((payload) => toHex(payload)) };
+  },
+  fromStored: ({ scope, reports }) => ({
+    scope,
+    reports: reports.flatMap((hex) => decodeStored(workloadsKind, hex)?.reports ?? []),
+  }),
+};
+
+export async function openChangeLog(context: FeatureContext, scope: string): Promise<ChangeLog> {
+  const { network, clock, scheduler } = context;
+  const log = new ChangeLog();
+  const current = (): ClusterChanges => ({ scope, reports: log.all });
+  const adopt = (copies: readonly ClusterChanges[]): void => {
+    const lists = copies.filter((copy) => copy.scope === scope).map(({ reports }) => reports);
+    // The facts become the command of a way back, so two copies must agree on the facts too.
+    const claimOf = (report: WorkloadReport): string => JSON.stringify([keyOf(report), report.reason, report.facts]);
+    const confirmed = confirmedEntries(lists, claimOf, ({ sinceMs }) => sinceMs);
+    log.inherit(confirmed, clock.now().wallMs);
+  };
+  const state = await context.state(workloadChangesFile);
+  if (state.loaded !== null) adopt([state.loaded]);
+  state.track(current, saveIntervalMs);
+  context.handOver(workloadChangesFile, { current, adopt });
+
+  let batch: Task | undefined;
+  network.onRecord(workloadsKind, () => {
+    batch ??= scheduler.after(batchMs, () => {
+      batch = undefined;
+      const cluster = reportedClusters(currentViewOf(network)).find((reported) => reported.scope === scope);
+      log.inherit(cluster?.reports ?? [], clock.now().wallMs);
+    });
+  });
+  return log;
+}
