@@ -15,6 +15,7 @@ import { isExpectedSkip, stages } from './stages.mjs';
 import { filesOf } from './support/stage-files.mjs';
 import { Tally } from './support/tally.mjs';
 import { canHaveCluster, closeCluster, isClusterGiven, openCluster } from './support/test-cluster.mjs';
+import { lastRelease } from './bench/last-release.mjs';
 import { describeMissingTool, missingTools } from './support/tools.mjs';
 
 const flag = /** @type {const} */ ({ type: 'boolean' });
@@ -49,7 +50,7 @@ process.stdout.write(`${lines.join('\n')}\n`);
 process.exitCode = tally.failed === 0 ? 0 : 1;
 
 /** @param {import('./stages.mjs').Stage} stage */
-async function runStage({ name, checks = {}, cluster, needsOwnCluster, steps }) {
+async function runStage({ name, checks = {}, cluster, needsOwnCluster, needsLastRelease, steps }) {
   await runChecks(Object.entries(checks));
   if (cluster === undefined) {
     for (const step of steps) await runStep(step, step.hasOwnNetwork ? networkNamespace() : []);
@@ -58,7 +59,7 @@ async function runStage({ name, checks = {}, cluster, needsOwnCluster, steps }) 
   if (!canHaveCluster) return tally.skip(name, 'STARLING_TEST_KUBECONFIG names no cluster (CONTRIBUTING.md)');
   if (needsOwnCluster && isClusterGiven) return tally.skip(name, 'only STARLING_TEST_CLUSTER can make its cluster');
   try {
-    const inCluster = openCluster(cluster);
+    const inCluster = openCluster(cluster, needsLastRelease ? lastRelease.commit : undefined);
     for (const step of steps) await runStep(step, inCluster);
   } catch (error) {
     tally.fail(`${name}: ${error instanceof Error ? error.message : String(error)}`);

@@ -18,6 +18,7 @@
  * @property {Record<string, string[]>} [checks] The arguments with which Node.js runs each check of the sources.
  * @property {string[]} [cluster] The options of the tool that brings up the stage's Kubernetes cluster.
  * @property {boolean} [needsOwnCluster] Whether a running cluster in STARLING_TEST_KUBECONFIG cannot stand in for that cluster.
+ * @property {boolean} [needsLastRelease] Whether the cluster gets the images of the last release too.
  * @property {boolean} [needsArm64] Whether the stage needs STARLING_TEST_ARM64_NODE.
  * @property {Step[]} steps
  */
@@ -307,6 +308,16 @@ export const stages = [
       { files: [`${kubernetes}/way-back.test.ts`] },
       { files: [`${kubernetes}/disruptions.test.ts`] },
     ],
+  },
+  {
+    name: 'replacement',
+    isInGate: false,
+    hangMinutes: 60,
+    tools: ['traefik'],
+    cluster: [...twoMachines, '--with-monitoring'],
+    needsOwnCluster: true,
+    needsLastRelease: true,
+    steps: [{ files: [`${kubernetes}/replacement.test.ts`] }],
   },
   {
     name: 'ipv6',

@@ -15,10 +15,11 @@ export const canHaveCluster = isClusterGiven || tool !== '';
 /**
  * Provides a cluster that has the images of this checkout. Returns the words that run a command in reach of that cluster.
  * @param {readonly string[]} options the options with which the tool brings its cluster up
+ * @param {string} [earlierCommit] a commit whose images the cluster gets too
  * @returns {string[]}
  * @throws if the cluster or the images cannot be had
  */
-export function openCluster(options) {
+export function openCluster(options, earlierCommit) {
   if (isClusterGiven) {
     process.env['KUBECONFIG'] = kubeconfig;
     delete process.env['STARLING_TEST_CLUSTER'];
@@ -28,6 +29,7 @@ export function openCluster(options) {
   }
   runQuietly('Looking for cert-manager', ...inCluster(['kubectl', 'get', 'crd', 'certificates.cert-manager.io']));
   runQuietly('Building and loading the images', buildScript, []);
+  if (earlierCommit !== undefined) runQuietly('Building and loading the earlier images', buildScript, [earlierCommit]);
   return inCluster([]).flat();
 }
 

@@ -1,19 +1,10 @@
-/** Two stories that disturb the whole cluster, so they run alone. test/fleet/managed-cluster.test.ts has both in virtual time. */
-import type { IncidentsResponse, NodesResponse, SilencesResponse } from '@starling/contract';
+/** This story disturbs the whole cluster, so it runs alone. test/fleet/managed-cluster.test.ts has the story in virtual time. */
+import type { NodesResponse } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
 import { stopDeployments } from './support/cluster-faults.js';
 import { kubectl } from './support/kubectl.js';
-import { machine } from './support/machines.js';
-import { assignments, release, waitForRollout } from './support/release.js';
-import { StoryRelease } from './support/story-release.js';
-import { closeSite, openSite, setSite, siteName } from './support/story-site.js';
-
-/** The machines share two cores, so any of them can be overloaded. */
-const isOfSharedCores = (text: string): boolean => (text.split('\n')[0] ?? '').includes('overloaded');
-const titlesOf = (texts: readonly string[]): string[] =>
-  texts
-    .filter((text) => /^(Critical|Warning|Resolved)/.test(text) && !isOfSharedCores(text))
-    .map((text) => text.split('\n')[0] ?? '');
+import { assignments, release } from './support/release.js';
+import { StoryRelease, titlesOf } from './support/story-release.js';
 
 it(
   'certificates that cert-manager does not renew are one incident, before and after they expire',
@@ -45,58 +36,5 @@ it(
     expect(titles.join(' | ')).toMatch(
       /^(Warning: cert-manager \| )?Critical: cert-manager \| Resolved: cert-manager$/,
     );
-  },
-);
-
-it(
-  'the replacement of all machines pages nobody, and keeps incidents, silences and the past of the site',
-  { timeout: 1_500_000 },
-  async () => {
-    // node-1 cannot be removed, and stands for the machines of the provider, with DNS and cert-manager.
-    const nodeSelectorTerms = [
-      { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'NotIn', values: ['node-1'] }] },
-    ];
-    const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
-    const starling = new StoryRelease('replacement');
-    onTestFinished(async () => void (await Promise.all([starling.remove(), closeSite()])));
-    await machine('add', 'old-1');
-    await openSite({ affinity });
-    const placement = [
-      ...['--set-json', `node.affinity=${JSON.stringify(affinity)}`],
-      ...assignments([String.raw`ui.nodeSelector.kubernetes\.io/hostname=node-1`]),
-    ];
-    await starling.install({}, placement);
-    await starling.untilSiteIsKnown();
-    await setSite('broken');
-    await starling.untilMessage(/^Critical: story\.test is down/);
-    await setSite('working');
-    await starling.untilMessage(/^Resolved: story\.test/);
-    await starling.request('/v1/silences?rule=memory-used&for=1h', 'POST');
-    await starling.untilMessage(/^Warning: the rule memory-used is silenced/);
-    const told = starling.texts.length;
-
-    const names = await kubectl(['get', 'nodes', '--output', 'jsonpath={.items[*].metadata.name}']);
-    const replaced = names.split(' ').filter((name) => name !== 'node-1');
-    for (const [index, old] of replaced.entries()) {
-      await machine('add', `new-${index + 1}`);
-      await waitForRollout(starling.namespace, `daemonset/${release}`);
-      await kubectl(['drain', old, '--ignore-daemonsets', '--delete-emptydir-data', '--force', '--timeout=120s']);
-      await machine('remove', old);
-      await starling.until(`${old} is retired`, async () => {
-        const { nodes } = await starling.request<NodesResponse>('/v1/nodes');
-        const isDone =
-          nodes.length === replaced.length && nodes.every(({ name, state }) => name !== old && state === 'alive');
-        return isDone ? null : nodes.map(({ name, state }) => `${name} ${state}`).join();
-      });
-    }
-    await starling.untilSiteIsKnown();
-    expect(titlesOf(starling.texts.slice(told))).toEqual([]);
-    const { incidents } = await starling.request<IncidentsResponse>('/v1/incidents');
-    expect(incidents.filter(({ title }) => title?.startsWith(`${siteName} is down`))).toMatchObject([
-      { outcome: 'resolved' },
-    ]);
-    expect((await starling.request<SilencesResponse>('/v1/silences')).silences).toHaveLength(1);
-    await setSite('broken');
-    await starling.untilMessage(/^Critical: story\.test is down/, told);
   },
 );

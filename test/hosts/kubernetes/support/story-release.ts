@@ -19,6 +19,13 @@ const common = assignments([
   ...['cpu-busy', 'io-pressure', 'memory-pressure'].map((rule) => `node.rules.${rule}=false`),
 ]);
 
+/** The machines share two cores, so any of them can be overloaded. */
+const isOfSharedCores = (text: string): boolean => (text.split('\n')[0] ?? '').includes('overloaded');
+export const titlesOf = (texts: readonly string[]): string[] =>
+  texts
+    .filter((text) => /^(Critical|Warning|Resolved)/.test(text) && !isOfSharedCores(text))
+    .map((text) => text.split('\n')[0] ?? '');
+
 export class StoryRelease {
   readonly namespace: string;
   #chat: Chat | undefined;
@@ -38,7 +45,7 @@ export class StoryRelease {
    * Resolves when all pods are ready.
    * @param further extra Helm options, which override the variant's options
    */
-  async install(variant: Variant, further: readonly string[]): Promise<void> {
+  async install(variant: Variant, further: readonly string[], from: string = chart): Promise<void> {
     const { namespace } = this;
     const { prepare, options = [], podSecurity = 'privileged', isRendered } = variant;
     await createNamespace(namespace);
@@ -51,7 +58,7 @@ export class StoryRelease {
     ]);
     this.#chat = await openChat();
     const all = [
-      ...[release, chart, '--namespace', namespace, ...options, ...((await prepare?.(namespace)) ?? [])],
+      ...[release, from, '--namespace', namespace, ...options, ...((await prepare?.(namespace)) ?? [])],
       ...[
         ...standardValues,
         ...common,
@@ -105,6 +112,13 @@ export class StoryRelease {
       return alive.length === pods && known.length >= Math.min(3, pods)
         ? null
         : `${alive.length} of ${pods} alive; ${JSON.stringify(sites)}`;
+    });
+  }
+
+  async untilNodeRunsOn(machine: string): Promise<void> {
+    await this.until(`a node runs on ${machine}`, async () => {
+      const { nodes } = await this.request<NodesResponse>('/v1/nodes');
+      return nodes.some(({ name, state }) => name === machine && state === 'alive') ? null : 'no such node';
     });
   }
 

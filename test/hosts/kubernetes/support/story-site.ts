@@ -18,7 +18,14 @@ const proxy = `http.createServer((request, response) => {
     .on('error', () => response.writeHead(502).end());
 }).listen(8080)`;
 
-function server(namespace: string, name: string, script: string, placement: object): object[] {
+/** @param overrides fields of the container */
+export function server(
+  namespace: string,
+  name: string,
+  script: string,
+  placement: object,
+  overrides: object = {},
+): object[] {
   const labels = { app: name };
   const container = {
     name,
@@ -26,6 +33,7 @@ function server(namespace: string, name: string, script: string, placement: obje
     command: ['node', '--eval', script],
     resources: { requests: { cpu: '20m' } },
     readinessProbe: { tcpSocket: { port: 8080 }, periodSeconds: 2, timeoutSeconds: 5 },
+    ...overrides,
   };
   const pod = { terminationGracePeriodSeconds: 1, containers: [container], ...placement };
   return [
