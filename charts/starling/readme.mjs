@@ -23,9 +23,21 @@ function rows(map, path) {
   });
 }
 
+/**
+ * Returns the example of the common values, with which values.yaml begins.
+ * @returns {string}
+ */
+function commonValues() {
+  const [example = ''] = /(?:^# {3}.*\n)+/m.exec(readFileSync(beside('values.yaml'), 'utf8')) ?? [];
+  return example.replaceAll(/^# {3}/gm, '').trimEnd();
+}
+
 export function readme() {
   const table = rows(parseDocument(readFileSync(beside('values.yaml'), 'utf8')).contents, []);
-  const frame = readFileSync(beside('readme.tpl.md'), 'utf8');
+  const frame = readFileSync(beside('readme.tpl.md'), 'utf8').replace(
+    '{{common}}',
+    () => `\`\`\`yaml\n${commonValues()}\n\`\`\``,
+  );
   return frame.replace('{{values}}', () =>
     ['| Value | Default | Meaning |', '| --- | --- | --- |', ...table].join('\n'),
   );

@@ -1,3 +1,27 @@
+# Most installations set only some of these values. Copy them into a file for `--values`; the examples are not the defaults.
+#
+#   image:
+#     registry: registry.example.com/team     # where you have pushed the two images
+#     pullSecrets: [{ name: registry }]
+#   compatibilityVersion: 0.7.0               # for Argo CD, Flux and `helm template`
+#   networkName: production                   # the name in messages
+#   node:
+#     access: machine                         # `pod` needs no host mounts; `full` measures volumes too
+#     logs: true                              # lets messages quote error lines
+#     workloadNamespaces: [shop, team-*]      # by default, all namespaces are watched
+#     resources: { limits: { memory: 384Mi } }
+#     notify:
+#       addresses: ["ntfy:https://ntfy.example.com/alerts"]
+#       secret: { name: "" }                  # or your Secret with the addresses
+#   policy: {}                                # rules, checks and routes (docs/alert/policy.md)
+#   monitoring:
+#     enabled: true                           # scrapes, alerts and dashboards for the Prometheus Operator
+#     labels: { release: kube-prometheus-stack }
+#   ui:
+#     token: { secret: { name: ui-token }, scope: all }
+#     ingress: { enabled: true, hosts: [starling.example.org] }
+#
+# All values follow, with their defaults.
 # `node charts/starling/readme.mjs` generates README.md from the comments that begin with "# --".
 
 # -- The release whose defaults apply: `0.7.0`. The chart then reads nothing from the cluster, so the same values always give the same objects. Set it with Argo CD, Flux and `helm template`. Empty: an upgrade keeps the choices of the installed release, and its notes give the values that pin them
@@ -38,7 +62,7 @@ image:
     # -- `sha256:...`; overrides the tag
     digest: ""
   ui:
-    # -- Image of the visualizer, without the registry
+    # -- Image of the web UI, without the registry
     repository: starling-ui
     # -- Empty: the appVersion of the chart
     tag: ""
@@ -111,7 +135,7 @@ node:
       limits: { memory: 96Mi }
   # -- StatefulSet only. Number of nodes. null: managed outside Helm, for example with `kubectl scale` (docs/operate/kubernetes.md)
   replicas: 3
-  # -- Address on which nodes and visualizer listen. Set `[::]` if the first address of a pod is IPv6, because probes use it; gossip then uses IPv6 only
+  # -- Address on which nodes and web UI listen. Set `[::]` if the first address of a pod is IPv6, because probes use it; gossip then uses IPv6 only
   listenAddress: 0.0.0.0
   # -- Interval at which a node measures its machine and publishes a heartbeat, 200ms to 60s. Empty: every second, and every 15 s while nobody looks
   sampleInterval: ""
@@ -274,19 +298,19 @@ discovery:
     reasons: true
 
 ui:
-  # -- Install the visualizer
+  # -- Install the web UI
   enabled: true
-  # -- Who can reach the visualizer. `port-forward`: no other pod. `cluster`: every pod, through the service. Empty: `port-forward`, unless you set a token, a host name or a way in, such as `ingress`; `helm upgrade` from 0.5.0 or earlier keeps `cluster`, and so do Argo CD and `helm template` without `compatibilityVersion`
+  # -- Who can reach the web UI. `port-forward`: no other pod. `cluster`: every pod, through the service. Empty: `port-forward`, unless you set a token, a host name or a way in, such as `ingress`; `helm upgrade` from 0.5.0 or earlier keeps `cluster`, and so do Argo CD and `helm template` without `compatibilityVersion`
   access: ""
-  # -- Number of visualizer pods, which are spread over the machines. With two, the death of a machine leaves one
+  # -- Number of web UI pods, which are spread over the machines. With two, the death of a machine leaves one
   replicas: 2
-  # -- Nodes that the visualizer offers, as `[{name: ..., url: https://host:9741}]`; the first is the default. Empty: the first 128 pods of the StatefulSet, or the API service of a DaemonSet
+  # -- Nodes that the web UI offers, as `[{name: ..., url: https://host:9741}]`; the first is the default. Empty: the first 128 pods of the StatefulSet, or the API service of a DaemonSet
   targets: []
-  # -- Additional host names for the visualizer, such as `*.example.com`. Browsers that use another name are refused, to prevent DNS rebinding. IP addresses, `localhost` and the names of service, `ingress` and `httpRoute` are always allowed
+  # -- Additional host names for the web UI, such as `*.example.com`. Browsers that use another name are refused, to prevent DNS rebinding. IP addresses, `localhost` and the names of service, `ingress` and `httpRoute` are always allowed
   allowedHosts: []
   token:
     secret:
-      # -- Your Secret with a token of at least 16 characters that the visualizer asks for. Empty: it asks for none
+      # -- Your Secret with a token of at least 16 characters that the web UI asks for. Empty: it asks for none
       name: ""
       # -- Its key
       key: token
@@ -324,12 +348,12 @@ ui:
   priorityClassName: ""
   # -- Additional volumes of the pods
   extraVolumes: []
-  # -- Additional volume mounts of the visualizer container
+  # -- Additional volume mounts of the web UI container
   extraVolumeMounts: []
   # -- Number of old revisions to keep
   revisionHistoryLimit: 5
   podDisruptionBudget:
-    # -- Limit how many visualizer pods a drain may evict at once
+    # -- Limit how many web UI pods a drain may evict at once
     enabled: false
     # -- Number or percentage of pods, above 0
     maxUnavailable: 1
@@ -383,21 +407,21 @@ certificates:
     signer: a
     # -- Validity of a root: at least three times `secretDuration`
     duration: 87600h
-  # -- Common name of all certificates of nodes and visualizer, for an issuer that needs one, such as Vault or Venafi
+  # -- Common name of all certificates of nodes and web UI, for an issuer that needs one, such as Vault or Venafi
   commonName: ""
   # -- Validity of a certificate of one pod (`request`, `files`), 1m to 8760h. Renewal is after two thirds, and cert-manager may then be down for a quarter of this time. A stolen key is valid for as long (SECURITY.md). Empty: 720h for a new or pinned installation; an upgrade from 0.6.0 or earlier keeps 24h
   duration: ""
-  # -- Validity of a certificate in a Secret (`shared`, visualizer, anchors of the roots), at least 1h. Renewal is after two thirds
+  # -- Validity of a certificate in a Secret (`shared`, web UI, anchors of the roots), at least 1h. Renewal is after two thirds
   secretDuration: 720h
   files:
     # -- Volume with tls.crt and tls.key of a node; empty: cert-manager's CSI driver
     nodeVolume: {}
-    # -- Volume with tls.crt and tls.key of the visualizer; empty: cert-manager's CSI driver
+    # -- Volume with tls.crt and tls.key of the web UI; empty: cert-manager's CSI driver
     uiVolume: {}
   existingSecret:
     # -- Secret with tls.crt and tls.key of the nodes, URI `spiffe://<networkName>/shared`
     node: ""
-    # -- Secret with tls.crt and tls.key of the visualizer, URI `spiffe://<networkName>/gateway/<name>`
+    # -- Secret with tls.crt and tls.key of the web UI, URI `spiffe://<networkName>/gateway/<name>`
     ui: ""
   trust:
     # -- Additional trusted roots, PEM. Changes need no restart; a removed root stays trusted for ten minutes
@@ -479,14 +503,14 @@ networkPolicy:
   gossipFrom: []
   # -- Destinations of gossip outside this release, as `to` of a NetworkPolicy, at port 9740 and the ports in `node.extraSeeds`
   gossipTo: []
-  # -- Sources that can reach the API of the nodes, besides the visualizer, as `from` of a NetworkPolicy
+  # -- Sources that can reach the API of the nodes, besides the web UI, as `from` of a NetworkPolicy
   apiFrom: []
   # -- Sources that can reach the metrics port, as `from` of a NetworkPolicy
   metricsFrom:
     - namespaceSelector: {}
-  # -- Sources that can reach the visualizer, as `from` of a NetworkPolicy. Required with `ui.ingress`, `ui.httpRoute` or a service type other than ClusterIP; a port-forward works without
+  # -- Sources that can reach the web UI, as `from` of a NetworkPolicy. Required with `ui.ingress`, `ui.httpRoute` or a service type other than ClusterIP; a port-forward works without
   uiFrom: []
-  # -- Additional `egress` rules for nodes and visualizer, for example for a proxy
+  # -- Additional `egress` rules for nodes and web UI, for example for a proxy
   extraEgress: []
   # -- Ports of the cluster's DNS pods; on OpenShift, 5353
   dnsPorts: [53]

@@ -106,7 +106,7 @@
 {{- end -}}
 {{- end -}}
 {{- if and .Values.ui.enabled .Values.networkPolicy.enabled $outside (not .Values.networkPolicy.uiFrom) -}}
-{{- fail (printf "networkPolicy.uiFrom: the network policy blocks access through %s; set the allowed sources, such as the namespace of the ingress controller, or [{ipBlock: {cidr: 0.0.0.0/0}}]" (join ", " $outside)) -}}
+{{- fail (printf "networkPolicy.uiFrom: the network policy blocks access through %s; set the allowed sources, such as the namespace of the ingress controller, or [{ipBlock: {cidr: 0.0.0.0/0}}]; for Cilium, see docs/operate/kubernetes.md" (join ", " $outside)) -}}
 {{- end -}}
 {{- if and .Values.ui.httpRoute.enabled (not (concat .Values.ui.httpRoute.hostnames .Values.ui.allowedHosts)) -}}
 {{- fail "ui.httpRoute.hostnames: set the host names, or add those of the gateway's listener to ui.allowedHosts; the visualizer refuses all others" -}}

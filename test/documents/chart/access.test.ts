@@ -24,7 +24,7 @@ describe.skipIf(helmSkipReason !== '')(`the access of the nodes${helmSkipReason}
     expect(hostPathsWith()).toEqual(ofMachine);
     expect(JSON.stringify(podWith())).not.toMatch(/"runAsGroup":0|supplementalGroups|mount-helper/);
     expect(environmentOf(podWith())).toMatchObject({ STARLING_HOST_ROOT: '/host', STARLING_HOST_ROOT_PARTIAL: 'true' });
-    expect(notes()).toMatch(/--set node\.access=pod[^]*--set node\.access=full/);
+    expect(notes(['--set', 'node.access=full'])).toContain('To do without: --set node.access=machine');
   });
 
   it('comes with a warning if the node may share its user with other pods', () => {

@@ -4,7 +4,6 @@ import {
   valueAt,
   chart,
   environmentOf,
-  notes,
   objects,
   findObject,
   podSpecs,
@@ -179,7 +178,7 @@ describe.skipIf(helmSkipReason !== '')(`admission policy for certificate request
       expect(new RegExp(rest).test(suffix), suffix).toBe(ours);
   });
 
-  it('names the value that admits cert-manager, in its message and in the notes', () => {
+  it('names the value that admits cert-manager in its message', () => {
     const elsewhere = ['--set', 'certificates.admissionPolicy.trustedRequesters={system:serviceaccount:certs:issuer}'];
     const [first] = valueAt(
       findObject(objects(elsewhere), 'ValidatingAdmissionPolicy', requests),
@@ -192,10 +191,6 @@ describe.skipIf(helmSkipReason !== '')(`admission policy for certificate request
     expect(first?.messageExpression).toContain(
       "request.userInfo.username + ' is not in certificates.admissionPolicy.trustedRequesters'",
     );
-    expect(notes(elsewhere)).toMatch(
-      /system:serviceaccount:certs:issuer[\s\S]*trustedRequesters[\s\S]*describe certificate starling-anchor-a/,
-    );
-    expect(notes([...elsewhere, ...variant('shared-certificate')])).not.toContain('trustedRequesters');
   });
 
   it('with an external issuer, restricts only the nodes', () => {

@@ -55,7 +55,7 @@ describe.skipIf(helmSkipReason !== '')(`the chart${helmSkipReason}`, () => {
   });
 
   it('warns of a visualizer that is exposed without a token', () => {
-    expect(notes(set('ui.service.type=NodePort'))).toContain('WARNING: the visualizer has no token');
+    expect(notes(set('ui.service.type=NodePort'))).toContain('WARNING: the web UI has no token');
     expect(notes(set('ui.service.type=NodePort', 'ui.token.secret.name=t'))).not.toContain('has no token');
   });
 });

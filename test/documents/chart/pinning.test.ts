@@ -79,7 +79,13 @@ describe.skipIf(helmSkipReason !== '')(`a release that is not pinned${helmSkipRe
 
   it('warns if an upgrade must guess', () => {
     expect(upgrade([]).notes).toContain('WARNING: this upgrade found no trace');
-    expect(install().notes).toMatch(/\n +--set compatibilityVersion=0\.7\.0\n/);
+    expect(upgrade(install().objects).notes).toMatch(/\n +--set compatibilityVersion=0\.7\.0\n/);
+  });
+
+  it('has short notes without a warning after a default installation', () => {
+    const { notes } = install();
+    expect(notes.trim().split('\n').length, notes).toBeLessThanOrEqual(12);
+    expect(notes).not.toContain('WARNING');
   });
 });
 

@@ -234,7 +234,6 @@ describe.skipIf(helmSkipReason !== '')(`with default values${helmSkipReason}`, (
       '*=https://starling-gossip.demo.svc.cluster.local:9741',
     ]);
     expect(environmentOf(pods.get('Pod starling-test'))['EXPECTED']).toBe('1');
-    expect(notes(unmanaged)).toContain('as many nodes as the StatefulSet has');
   });
 
   it('pods run on Linux with any processor, and an unready pod does not block a drain', () => {

@@ -274,7 +274,7 @@ describe.skipIf(browserSkipReason !== '')(`the page, by port-forward${browserSki
 describe('the chart', () => {
   it('prints the next commands, and `helm test` passes', async () => {
     expect(notes).toContain(`kubectl --namespace ${namespace} port-forward svc/${release}-ui 8080:8080`);
-    expect(await helmTest(namespace)).toMatch(/Phase: +Succeeded/);
+    expect(await helmTest(namespace)).toMatch(/Phase: +Succeeded[^]*POD LOGS/);
   });
 });
 

@@ -68,6 +68,13 @@ describe.runIf(isDisposable)(`the installation of the README${skipReason}`, () =
     expect(await outputOf(printed('kubernetes', 'signIn', input))).toContain('has no token');
     expect(await outputOf(printed('kubernetes', 'showToken', input))).toMatch(/^cat: .*'': No such file/m);
 
+    // The commands of the notes work as they are printed.
+    const lineOfNotes = (words: string): string =>
+      installed.stdout.split('\n').find((line) => line.includes(words)) ?? 'false';
+    expect(await run('sh', ['-c', lineOfNotes('rollout status')])).toMatchObject({ status: 0 });
+    const status = await outputOf(`${lineOfNotes('alias starling')}\nstarling status --json`);
+    for (const name of await machineNames()) expect(status).toContain(`"${name}"`);
+
     // The answers of the metrics ports show that the stranger can reach the pods, and that Prometheus can scrape them.
     const inRelease = (...args: string[]) => kubectl(['--namespace', namespace, ...args]);
     const ofUi = ['--selector', 'app.kubernetes.io/component=ui', '--output', 'jsonpath={.items[0].status.podIP}'];

@@ -1,11 +1,11 @@
-/** Upgrades from the chart of the last release with identities in volumes, then a removal that leaves only what the notes list. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+/** Upgrades from the chart of the last release with identities in volumes, then a removal that leaves only what the manual lists. */
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CoverageResponse } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { currentVersion, isInHistory, lastRelease, unpack } from '../../processes/compatibility/releases.js';
-import { chart, helm, kubectl, run } from './support/kubectl.js';
+import { chart, helm, kubectl, root, run } from './support/kubectl.js';
 import {
   createNamespace,
   expectNoFailure,
@@ -72,8 +72,6 @@ async function policies(): Promise<string> {
 }
 
 describe(`upgrade and removal${withoutPrevious}`, () => {
-  let notes = '';
-
   // In this order, since the second replaces the defaults of the release with today's.
   const options = ['--reuse-values', '--reset-then-reuse-values'];
 
@@ -85,18 +83,18 @@ describe(`upgrade and removal${withoutPrevious}`, () => {
         .sort();
     const before = await identities();
     // A label makes every pod anew, also where the two charts give the same.
-    notes = await upgrade(namespace, [`node.podLabels.upgraded=with${option}`], option);
+    const notes = await upgrade(namespace, [`node.podLabels.upgraded=with${option}`], option);
     await waitForRollout(namespace);
     await waitForNetwork(namespace, nodes);
     expect(await identities()).toEqual(before);
     expect(before).toHaveLength(nodes);
     // Only the lookup of a real upgrade can see that the chart of 0.5.0 has opened the web UI.
     const isFromOpenChart = hasPrevious && !existsSync(join(previousChart, 'templates', 'ui', '_access.tpl'));
-    expect(notes).toContain(isFromOpenChart ? '--set ui.access=port-forward' : 'Only a port-forward reaches');
+    expect(notes.includes('--set ui.access=port-forward')).toBe(isFromOpenChart);
     await expectNoFailure(namespace);
   });
 
-  it('uninstall leaves only what the notes list, and their commands remove it', async () => {
+  it('uninstall leaves only what the manual lists, and its commands remove it', async () => {
     expect(await policies()).toContain(namespace);
     await helm(['uninstall', release, '--namespace', namespace, '--wait']);
     const secrets = ['ca-a', 'anchor-a', 'ui-tls'].map((name) => `secret/${release}-${name}`);
@@ -106,11 +104,9 @@ describe(`upgrade and removal${withoutPrevious}`, () => {
       return left.join() === [...secrets, ...volumes].sort().join() ? null : left.join();
     });
     expect(await policies()).not.toContain(namespace);
-    const commands = [...notes.slice(notes.indexOf('`helm uninstall` keeps these')).matchAll(/kubectl (.+)$/gm)].map(
-      ([, command = '']) => command.split(' '),
-    );
-    expect(commands).toHaveLength(2);
-    for (const command of commands) await kubectl(command);
+    const page = readFileSync(join(root, 'docs', 'start', 'kubernetes.md'), 'utf8');
+    for (const [, command = ''] of page.matchAll(/^ +kubectl (delete .+)$/gm))
+      await kubectl(['--namespace', namespace, ...command.split(' ')]);
     await waitUntil('nothing is left', async () =>
       (await everything()).length === 0 ? null : (await everything()).join(),
     );

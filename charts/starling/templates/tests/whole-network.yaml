@@ -1,11 +1,11 @@
 {{- if and .Values.tests.enabled .Values.ui.enabled }}
 # `helm test`: waits until all nodes of the release are alive, and runs `starling doctor`. No pod reaches a private web UI, so the pod starts a
-# gateway of its own.
+# gateway of its own. The finished pod stays until the next test, because `helm test --logs` reads its log only after the hooks.
 apiVersion: v1
 kind: Pod
 metadata:
   {{- include "starling.nameAndLabels" (list . "test" "-test" (include "starling.podLabels" (list . "test") | fromYaml)) | nindent 2 }}
-  {{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+  {{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation" }}
   {{- include "starling.annotations" (list . (include "starling.podAnnotations" (list . $hook) | fromYaml)) | nindent 2 }}
 spec:
   restartPolicy: Never

@@ -54,10 +54,12 @@ export function upgrade(
 
 /** Runs `helm test`. @throws with the log of the test's pod, which has the output of `starling doctor` */
 export function helmTest(namespace: string): Promise<string> {
-  return helm(['test', release, '--namespace', namespace, '--timeout', '3m']).catch(async (error: unknown) => {
-    const { stdout } = await run('kubectl', ['--namespace', namespace, 'logs', `${release}-test`]);
-    throw new Error(`helm test: ${stdout}`, { cause: error });
-  });
+  return helm(['test', release, '--namespace', namespace, '--logs', '--timeout', '3m']).catch(
+    async (error: unknown) => {
+      const { stdout } = await run('kubectl', ['--namespace', namespace, 'logs', `${release}-test`]);
+      throw new Error(`helm test: ${stdout}`, { cause: error });
+    },
+  );
 }
 
 export async function waitForRollout(namespace: string, what = `statefulset/${release}`): Promise<void> {
