@@ -25,7 +25,7 @@ import { seedListCodec, seedsEntryKey, seedsKind } from '../../../services/featu
 import { systemClock } from '../../../services/node/src/clock.js';
 import { PeerAddresses } from '../../../services/node/src/discovery/peer-addresses.js';
 import { stripSlots } from '../../../services/features/src/platform/probes/strip.js';
-import { formatState, parseState } from '../../../services/features/src/core/state.js';
+import { formatState, parseState, type StateDeclaration } from '../../../services/features/src/core/state.js';
 import { availabilityFile } from '../../../services/features/src/traffic/checks/availability.js';
 import { entrancesFile } from '../../../services/features/src/traffic/entrances/saved-entrances.js';
 import { entrancesKind } from '../../../services/features/src/records/entrances/record.js';
@@ -103,6 +103,11 @@ function textSample<Value>(
   value: NoInfer<Value>,
 ): Sample {
   return { write: (file) => file.write(format(value)), read: (file) => file.read(parse), expected: value };
+}
+
+function stateSample<Value, Stored>(file: StateDeclaration<Value, Stored>, value: NoInfer<Value>): Sample {
+  const parse = (text: string): Value => parseState(file, text);
+  return textSample((written) => formatState(file, written), parse, value);
 }
 
 const rememberedPeers = [
@@ -302,26 +307,17 @@ const silence = {
 
 /** The files of the data directory. */
 export const samples: Readonly<Record<string, Sample>> = {
-  'changes.json': textSample(
-    (state) => formatState(journalFile, state),
-    (text) => parseState(journalFile, text),
-    {
-      changes: [{ type: 'upgraded', atMs: timeMs, subject: 'postgresql-16', detail: '16.6-1', others: 2 }],
-      occurrences: { 'upgraded postgresql-16': [timeMs] },
-      facts: { bootId: 'a boot id', kernel: '6.8.0-52-generic', name: 'web-1', version: '0.2.0', policy: '0123abcd' },
-      packages: { path: '/var/log/dpkg.log', inode: 7, size: 4_096, modifiedMs: timeMs },
-    },
-  ),
-  'check-availability.json': textSample(
-    (histories) => formatState(availabilityFile, histories),
-    (text) => parseState(availabilityFile, text),
+  'changes.json': stateSample(journalFile, {
+    changes: [{ type: 'upgraded', atMs: timeMs, subject: 'postgresql-16', detail: '16.6-1', others: 2 }],
+    occurrences: { 'upgraded postgresql-16': [timeMs] },
+    facts: { bootId: 'a boot id', kernel: '6.8.0-52-generic', name: 'web-1', version: '0.2.0', policy: '0123abcd' },
+    packages: { path: '/var/log/dpkg.log', inode: 7, size: 4_096, modifiedMs: timeMs },
+  }),
+  'check-availability.json': stateSample(
+    availabilityFile,
     new Map([['shop', { day: [[500_000, 3_600, 3_540, 42_480]], month: [[20_833, 60, 60, 720]], year: [] }]]),
   ),
-  'entrances.json': textSample(
-    (saved) => formatState(entrancesFile, saved),
-    (text) => parseState(entrancesFile, text),
-    { isNewInstallation: true, list: entrancesKind.examples[1]! },
-  ),
+  'entrances.json': stateSample(entrancesFile, { isNewInstallation: true, list: entrancesKind.examples[1]! }),
   'entrance-pasts.json': textSample(JSON.stringify, (text) => parseState(pastsFile, text), {
     isFirstLookDue: false,
     fromLoopback: ['shop.example'],
@@ -330,30 +326,22 @@ export const samples: Readonly<Record<string, Sample>> = {
   'reached-ports.json': textSample(JSON.stringify, (text) => parseState(reachedPortsFile, text), [
     { node: '5f1c0a9e'.repeat(8), address: '10.0.0.5', port: 443, blockedSinceMs: timeMs },
   ]),
-  'requests.json': textSample(
-    (counters) => formatState(requestsFile, counters),
-    (text) => parseState(requestsFile, text),
-    savedCounters,
-  ),
-  'checks.json': textSample(
-    (votes) => formatState(votesFile, votes),
-    (text) => parseState(votesFile, text),
-    {
-      names: ['shop'],
-      atMs: timeMs,
-      votes: [
-        {
-          check: 0xfedcba98,
-          outcome: 'wrong-status',
-          status: 502,
-          durationMs: 12,
-          sinceMs: timeMs - 60_000,
-          certificate: { notBeforeMs: timeMs - 86_400_000, notAfterMs: timeMs + 86_400_000 },
-          strip: '111132'.padStart(stripSlots, '0'),
-        },
-      ],
-    },
-  ),
+  'requests.json': stateSample(requestsFile, savedCounters),
+  'checks.json': stateSample(votesFile, {
+    names: ['shop'],
+    atMs: timeMs,
+    votes: [
+      {
+        check: 0xfedcba98,
+        outcome: 'wrong-status',
+        status: 502,
+        durationMs: 12,
+        sinceMs: timeMs - 60_000,
+        certificate: { notBeforeMs: timeMs - 86_400_000, notAfterMs: timeMs + 86_400_000 },
+        strip: '111132'.padStart(stripSlots, '0'),
+      },
+    ],
+  }),
   'cluster-health.json': textSample(JSON.stringify, (text) => parseState(healthFile, text), {
     endpoints: [{ host: '192.0.2.1', port: 6_443 }],
     hasNameResolved: true,
@@ -478,11 +466,10 @@ export const samples: Readonly<Record<string, Sample>> = {
     cuts: [{ metric: 'table_rows', untilMs: timeMs }],
     interruptions: [{ source: 'app shop/web', fromMs: timeMs, toMs: timeMs + 60_000 }],
   }),
-  'workload-changes.json': textSample(
-    (value) => formatState(workloadChangesFile, value),
-    (text) => parseState(workloadChangesFile, text),
-    { scope: 'a', reports: [{ name: 'shop/web', state: 'rollout', isOverdue: false, sinceMs: timeMs, reason: '' }] },
-  ),
+  'workload-changes.json': stateSample(workloadChangesFile, {
+    scope: 'a',
+    reports: [{ name: 'shop/web', state: 'rollout', isOverdue: false, sinceMs: timeMs, reason: '' }],
+  }),
   'usual-requests.json': textSample(JSON.stringify, (text) => parseState(usualSharesFile, text), [
     { name: 'shop.example', usual: { failed: 0.002, left: 0, slow: 0.01 }, atMs: timeMs, servedAtMs: timeMs },
   ]),

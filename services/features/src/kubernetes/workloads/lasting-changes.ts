@@ -24,6 +24,16 @@ const saveIntervalMs = 5 * 60_000;
 /** The records of the watchers arrive together, and are read once. */
 const batchMs = 1_000;
 
+/** Few reports change between two saves, so each report is encoded once. */
+const hexByReport = new WeakMap<WorkloadReport, string>();
+
+function hexOf(report: WorkloadReport): string {
+  const hex =
+    hexByReport.get(report) ?? toHex(workloadsKind.encode({ scope: '', isNotifying: false, reports: [report] }));
+  hexByReport.set(report, hex);
+  return hex;
+}
+
 export const workloadChangesFile: StateDeclaration<ClusterChanges, ClusterChanges<string>> = {
   name: 'workload-changes.json',
   maxBytes: 2 ** 20,
@@ -31,10 +41,7 @@ export const workloadChangesFile: StateDeclaration<ClusterChanges, ClusterChange
   schema: stored.object({ scope: stored.text, reports: stored.list(stored.text) }),
   toStored: ({ scope, reports }) => {
     let bytes = 0;
-    const payloads = reports
-      .map((report) => workloadsKind.encode({ scope: '', isNotifying: false, reports: [report] }))
-      .filter(({ length }) => (bytes += length) <= maxReportBytes);
-    return { scope, reports: payloads.map((payload) => toHex(payload)) };
+    return { scope, reports: reports.map(hexOf).filter(({ length }) => (bytes += length / 2) <= maxReportBytes) };
   },
   fromStored: ({ scope, reports }) => ({
     scope,
