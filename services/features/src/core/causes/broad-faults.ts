@@ -3,11 +3,9 @@
  * their faults. Reaching such a broad fault is therefore no evidence. The fault explains only harm of its own kind, and
  * never a fault that was seen at its own service.
  */
-import { projectKeyOf } from '../../platform/machine/unit-names.js';
 import type { Link } from './evidence.js';
 import { type Fault, isFrozen, isFullDisk } from './fault.js';
-import type { Graph } from './graph.js';
-import { anyDiskOf, parseSubject, type SubjectType } from './subject.js';
+import { anyDiskOf, type SubjectType } from './subject.js';
 
 /** The subjects that stand for what a whole network or cluster shares. */
 export const sharedServiceTypes: readonly SubjectType[] = ['resolver', 'cluster'];
@@ -48,21 +46,6 @@ export function faultsWithLateEvidence(faults: readonly Fault[]): Set<Fault> {
     ...stalls.filter(({ subject }) => !busy.has(subject.node)),
     ...faults.filter((fault) => isFullDisk(fault) && isOfOneDisk(fault) && stalled.has(fault.subject.node)),
   ]);
-}
-
-/**
- * Returns true if only Compose projects use a disk, and the victim needs only other projects on that machine. Whole projects
- * are compared, because the graph may lack an edge between two services of one project.
- */
-export function isDiskOfOtherProject(cause: Fault, victim: Fault, graph: Graph): boolean {
-  const users = isOfOneDisk(cause) ? graph.clientsOf(cause.subject.id) : [];
-  const owners = users.map((id) => projectKeyOf(parseSubject(id).name));
-  if (owners.length === 0 || owners.includes(undefined)) return false;
-  const needed = [...graph.reachableFrom([victim.subject.id])]
-    .map(parseSubject)
-    .filter(({ type, node }) => type === 'unit' && node === cause.subject.node)
-    .map(({ name }) => projectKeyOf(name));
-  return needed.length > 0 && needed.every((project) => project !== undefined && !owners.includes(project));
 }
 
 /** Returns true for a shortage of CPU time, memory or disk time on a whole machine. */

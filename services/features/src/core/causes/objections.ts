@@ -4,7 +4,7 @@
  */
 import { isOutage } from '../finding-kinds.js';
 import { type Exception, findException, holds } from '../exceptions.js';
-import { canDoHarm, isBroad, isDiskOfOtherProject, isWitnessed } from './broad-faults.js';
+import { canDoHarm, isBroad, isWitnessed } from './broad-faults.js';
 import { datingLagOf, datingLags, latestStartOf, letsRequestsThrough, type Link } from './evidence.js';
 import { type Fault, type GroupingContext, isDated, isFullDisk } from './fault.js';
 
@@ -103,12 +103,6 @@ const principles: readonly Objection[] = [
     verdict: 'This fault is in another Kubernetes cluster.',
     applies: ({ cause, victim }) =>
       new Set([cause, victim].flatMap(({ finding }) => finding.owners?.[0]?.cluster ?? [])).size > 1,
-  },
-  {
-    name: 'disk-of-other-project',
-    reason: 'The shop fails as a disk fills that only the containers of the wiki mount, so that disk is not the cause.',
-    verdict: 'Only containers of other Compose projects are known to use this disk.',
-    applies: ({ cause, victim, context }) => isDiskOfOtherProject(cause, victim, context.graph),
   },
   {
     name: 'guess',

@@ -118,7 +118,7 @@ export interface GraphPart {
   readonly routersOf?: (subject: Subject) => readonly SubjectId[];
   /**
    * Returns the subjects that have a need for this subject. The function is called only for services and machines that have ended, to
-   * find out whether another server has taken over their clients, for examined containers, and for faulty disks.
+   * find out whether another server has taken over their clients, and for examined containers.
    */
   readonly clientsOf?: (subject: Subject) => readonly SubjectId[];
   /** Returns the subjects whose failure would be harm, such as the checks. A message about a new fault names the subjects at risk. */
@@ -138,8 +138,8 @@ export type GraphSource = (view: FinderView) => GraphPart;
 const storageTypes: readonly SubjectType[] = ['disk', 'mount', 'inodes'];
 
 /**
- * Returns the subject that stands for all disks of a machine, if the given subject is one of these disks. Few services are
- * known to use a certain disk, so a fault of any disk is a possible cause for all services of its machine.
+ * Returns the subject that stands for all disks of a machine, if the given subject is one of these disks. Nobody knows which
+ * disks a service uses, so a fault of any disk is a possible cause for all services of its machine.
  */
 export function anyDiskOf(subject: SubjectId): SubjectId | undefined {
   const { type, node, name } = parseSubject(subject);

@@ -38,11 +38,6 @@ export function containerUnitOf(name: string): string {
   return `container ${plain.length <= 38 ? plain : `${plain.slice(0, 15)}~${plain.slice(-22)}`}`;
 }
 
-/** Returns the start of the name of a container's Compose project, which a shortened unit keeps too. */
-export function projectKeyOf(unit: string): string | undefined {
-  return /^container ([^/]+)\//.exec(unit)?.[1]?.slice(0, 15);
-}
-
 /** Returns the name under which a machine reports on its pods of a workload. The name has 48 bytes at most, like a unit. */
 export function workloadUnitOf(workload: string): string {
   return `workload ${workload.length <= 39 ? workload : `${workload.slice(0, 16)}~${workload.slice(-22)}`}`;

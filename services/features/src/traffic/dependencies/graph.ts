@@ -2,7 +2,6 @@
 import { groupBy } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import {
-  anyDiskOf,
   type GraphSource,
   type Need,
   parseSubject,
@@ -20,7 +19,7 @@ import { hasPortlessService, isContainerOwner, isPortlessService, localNeedsOf }
 import { isDataStorePort, isSameUse, isWatcher, isWorking, type Member, Pools, unitsOf, unnamedUnit } from './pools.js';
 import { dependenciesKind, isFailing, type Use } from '../../records/used-ports.js';
 import { type FailingTarget, failingTargets } from './targets.js';
-import { clientTraitsKind, namesClients, usersOfDisk } from './traits.js';
+import { clientTraitsKind, namesClients } from './traits.js';
 
 /** The ports of NFS and SMB servers. */
 const fileServerPorts: readonly number[] = [2_049, 445];
@@ -174,7 +173,7 @@ export const dependencyGraph: GraphSource = (view) => {
   };
 
   return {
-    clientsOf: (subject) => (anyDiskOf(subject.id) === undefined ? clientsOf(subject.id) : usersOfDisk(view, subject)),
+    clientsOf: ({ id }) => clientsOf(id),
     needsOf: (subject) => {
       faultNeeds ??= needsOfFaults(view, failing());
       return [...usualNeedsOf(subject), ...(faultNeeds.get(subject.id) ?? [])];

@@ -1,6 +1,5 @@
 /** The record with the facts that the graph needs to read the learned edges of a machine (PROTOCOL 4.24). */
 import type { NodeId } from '@starling/gossip/format';
-import { type Subject, type SubjectId, subjectId } from '../../core/causes/subject.js';
 import type { FinderView } from '../../core/finder.js';
 import type { RecordKind } from '../../records/record-kind.js';
 import { codecOf, field } from '../../records/fields.js';
@@ -23,6 +22,7 @@ export interface ClientTraits {
   /** The mount points of the machine's NFS and SMB mounts. */
   readonly networkMounts: readonly string[];
   readonly moves: readonly PortMove[];
+  /** Only nodes of release 0.7.0 fill and read this list. */
   readonly dedicatedDisks: readonly DedicatedDisk[];
 }
 
@@ -32,15 +32,14 @@ export interface DedicatedDisk {
   readonly units: readonly string[];
 }
 
-export const maxDiskUsers = 8;
+const maxDiskUsers = 8;
 
 export const clientTraitsKind: RecordKind<ClientTraits> = {
   name: 'client-traits',
   number: 110,
   priority: 'normal',
   shrinks: firstItemsOf<ClientTraits>('some mounts and moved ports', 'networkMounts', 'moves', 'dedicatedDisks'),
-  summary:
-    'Whether the machine names its clients, its network mounts, the disks of its containers, and the ports that have replaced each other.',
+  summary: 'Whether the machine names its clients, its network mounts, and the ports that have replaced each other.',
   examples: [
     { namesClients: false, networkMounts: [], moves: [], dedicatedDisks: [] },
     {
@@ -74,10 +73,4 @@ export function namesClients(view: FinderView, node: NodeId): boolean {
     view.record(clientTraitsKind, node)?.namesClients ??
     (view.record(dependenciesKind, node)?.uses ?? []).some(({ units }) => units.length > 0)
   );
-}
-
-/** Returns the containers that use a disk, or nothing if any program of the machine may use that disk. */
-export function usersOfDisk({ record }: FinderView, { node, name }: Subject): SubjectId[] {
-  const disk = record(clientTraitsKind, node)?.dedicatedDisks.find(({ mountpoint }) => mountpoint === name);
-  return disk?.units.map((unit) => subjectId('unit', node, unit)) ?? [];
 }

@@ -5,14 +5,13 @@ import { noteRead } from '../../core/blind-spots.js';
 import { ownNamespace } from '../../platform/machine/connections.js';
 import { scanIntervalMs } from '../../platform/machine/index.js';
 import { servedPortsKind } from '../../records/served-ports.js';
-import { ContainerDisks } from './containers/disks.js';
 import { containerLinksKind } from './containers/links.js';
 import type { Edge } from './edges.js';
 import type { HostEnds } from './host-ends.js';
 import { Learner, learnerLimits, type Pace } from './learner.js';
 import type { OwnerEdges } from './namespaces.js';
 import { byUrgency, dependenciesKind, isFailing, type Use } from '../../records/used-ports.js';
-import { clientTraitsKind, type DedicatedDisk } from './traits.js';
+import { clientTraitsKind } from './traits.js';
 
 const { tickMs } = learnerLimits;
 const hostPace: Pace = { countersMs: tickMs, calmPauseMs: () => 0, extraScans: 8, restoredScans: 0.2, isEager: true };
@@ -29,9 +28,6 @@ export class Watcher {
   readonly #learner: Learner;
   readonly #showsNames: boolean;
   readonly #logged = new WeakSet<NonNullable<Edge['failure']>>();
-  readonly #containerDisks: ContainerDisks;
-  /** Null until the machine has had such a disk. */
-  #dedicatedDisks: readonly DedicatedDisk[] | null = null;
   #containerUses: readonly Use[] = [];
   #searchedAtMs = Number.NEGATIVE_INFINITY;
   /** True if the kernel has named the unit of a listening port, and so can also name the units of clients. */
@@ -41,7 +37,6 @@ export class Watcher {
     this.#context = context;
     this.#ends = ends;
     this.#showsNames = showsNames;
-    this.#containerDisks = new ContainerDisks(context.machine);
     // Before the listeners are scanned, a restored edge without a name must not count as the edge of every service.
     this.#hasUnitPorts = context.machine.systemd.isPresent;
     this.#learner = new Learner(context, ends, hostPace, (scan) => {
@@ -57,8 +52,6 @@ export class Watcher {
     );
     // The examination learns the usual waits only once the ports are published.
     context.scheduler.after(firstListenersMs, () => this.#scanListeners());
-    if (showsNames && context.machine.engine.isConfigured)
-      context.scheduler.every(scanIntervalMs, () => this.#scanDisks());
     context.scheduler.every(namesRenewalMs, () => ends.renewNames());
     context.scheduler.after(scanIntervalMs, () => ends.renewNames());
     this.#publish();
@@ -109,12 +102,6 @@ export class Watcher {
     this.#publish();
   }
 
-  /** The next scan of the listeners publishes the result. */
-  #scanDisks(): void {
-    const disks = this.#containerDisks.list(this.#context.machine.inventory(scanIntervalMs).mounts()?.mounts ?? []);
-    if (disks.length > 0 || this.#dedicatedDisks !== null) this.#dedicatedDisks = disks;
-  }
-
   /** The log is the only place that names the address of a server. */
   #logFailures(): void {
     for (const { address, port, units, failure } of this.#ends.edges.all) {
@@ -130,7 +117,7 @@ export class Watcher {
     const uses = byUrgency([...ownUses, ...this.#containerUses]);
     const shown = this.#showsNames ? uses : uses.map((use) => ({ ...use, units: [] }));
     publish(dependenciesKind, { uses: shown, hints }, { faults: uses.filter(isFailing) });
-    if (uses.length > 0 || this.#dedicatedDisks !== null) this.#publishTraits(uses);
+    if (uses.length > 0) this.#publishTraits(uses);
     const served = this.#ends.served();
     const troubled = served.ports.filter(({ state }) => state !== 'open' && state !== 'loopback');
     publish(servedPortsKind, served, { faults: [...troubled, ...served.stalls] });
@@ -143,7 +130,7 @@ export class Watcher {
       namesClients: this.#showsNames && (this.#hasUnitPorts || uses.some(({ units }) => units.length > 0)),
       networkMounts: mounts.flatMap(({ type, mountpoint }) => (networkType.test(type) ? mountpoint : [])),
       moves: this.#ends.edges.moves(),
-      dedicatedDisks: this.#dedicatedDisks ?? [],
+      dedicatedDisks: [],
     });
   }
 }
