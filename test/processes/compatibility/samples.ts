@@ -36,6 +36,7 @@ import { savedCounters } from './requests-sample.js';
 import { votesFile } from '../../../services/features/src/traffic/checks/saved-votes.js';
 import { healthFile } from '../../../services/features/src/kubernetes/cluster-health/saved-health.js';
 import { expectationsFile } from '../../../services/features/src/host/expectations/stored.js';
+import { usualWaitsFile } from '../../../services/features/src/traffic/examination/saved-waits.js';
 import { dependenciesFile, namespaceEdgesFile } from '../../../services/features/src/traffic/dependencies/stored.js';
 import { sendersFile } from '../../../services/features/src/alerting/notifications/sender-memory.js';
 import { movedChatsFile } from '../../../services/features/src/alerting/notifications/moved-chats.js';
@@ -375,6 +376,19 @@ export const samples: Readonly<Record<string, Sample>> = {
         wasAskedToStop: false,
         wasKilled: false,
         isRemoved: false,
+      },
+    ],
+  }),
+  'usual-waits.json': textSample(JSON.stringify, (text) => parseState(usualWaitsFile, text), {
+    places: [
+      {
+        place: 'host',
+        edges: [
+          {
+            end: { unit: 'worker.service', side: 'client', port: 6_379 },
+            load: { waiting: 1, slow: 1, longestMs: 30_000 },
+          },
+        ],
       },
     ],
   }),

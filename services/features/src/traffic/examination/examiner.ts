@@ -18,6 +18,7 @@ import { listOtherServices } from './other-services.js';
 import { stateOfGroup } from '../../platform/machine/processes.js';
 import { RecentSymptoms } from './recent-symptoms.js';
 import { Sampler } from './sampler.js';
+import type { Baselines } from './saved-waits.js';
 import { countClients, isSymptom, maxSubjects, serversAt, unitOf } from './services.js';
 import type { Connection } from './sockets.js';
 import { type Examination, isAlarming, reportOnUnit, type UnitSample } from './unit-report.js';
@@ -83,11 +84,11 @@ export class Examiner {
   #isBusy = false;
   #regularRuns = 0;
 
-  constructor(context: ExaminerContext, logs: LogJudge | null, showsNames: boolean) {
+  constructor(context: ExaminerContext, logs: LogJudge | null, showsNames: boolean, baselines?: Baselines) {
     this.#context = context;
     this.#logs = logs;
     this.#showsNames = showsNames;
-    this.#sampler = new Sampler(context, showsNames);
+    this.#sampler = new Sampler(context, showsNames, baselines);
     this.#startedAtMs = context.clock.now().monotonicMs;
     context.scheduler.every(
       () => (this.isStarting && this.#regularRuns < minSamples ? intervals.firstMs : intervals.regularMs),

@@ -25,7 +25,10 @@ import { withCulprits } from './findings.js';
 import { startLogJudge } from './log-access.js';
 import { withObservations } from './observations.js';
 import { examinePods, withPodErrors } from './pods.js';
+import { Baselines, usualWaitsFile } from './saved-waits.js';
 import { withTrails } from './trail.js';
+
+const saveIntervalMs = 15 * 60_000;
 
 const settings = {
   ...logSettings,
@@ -34,12 +37,15 @@ const settings = {
 
 export const examinationFeature: Feature<typeof settings> = {
   settings,
-  start: (context) => {
+  start: async (context) => {
     const { machine, self } = context;
     const { logs, consumers } = context.settings;
     if (machine.host.system.type !== 'Linux') return { review: withCulprits };
     const showsNames = publishesNames(consumers, machine);
-    const examiner = new Examiner(context, logs ? startLogJudge(context, showsNames) : null, showsNames);
+    const saved = await context.state(usualWaitsFile);
+    const baselines = new Baselines(saved.loaded);
+    saved.track(() => baselines.toSaved(context.clock.now().wallMs), saveIntervalMs);
+    const examiner = new Examiner(context, logs ? startLogJudge(context, showsNames) : null, showsNames, baselines);
     return {
       review: withCulprits,
       lookForCause: (subjects) => {

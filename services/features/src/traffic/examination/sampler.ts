@@ -5,7 +5,7 @@
  * - In containers, in pods and on a host without `ss`, only the server's end shows a wait (server-ends.ts).
  * - A Unix socket shows the queue and the open connections of its server, and nothing of its clients (unix-waits.ts).
  *
- * Each namespace has its own baseline (waits.ts), which outlasts a deployment.
+ * Each namespace has its own baseline (waits.ts), which outlasts a deployment and a restart (saved-waits.ts).
  */
 import { groupBy } from '@starling/contract';
 import type { FeatureContext } from '../../core/feature.js';
@@ -19,6 +19,7 @@ import { usersOf } from '../../platform/machine/processes.js';
 import { isContainerUnit, workloadUnitOf } from '../../platform/machine/unit-names.js';
 import { reportLimits, type UnixClients } from '../../records/service-reports.js';
 import { LostConnections } from './lost-connections.js';
+import { Baselines } from './saved-waits.js';
 import { type Call, leavesNamespace, ServerEnds, type ServerEndSample, type Tables } from './server-ends.js';
 import { type Connection, countSockets, type Listeners, maxConnections, readConnections } from './sockets.js';
 import { UnixWaits } from './unix-waits.js';
@@ -73,6 +74,7 @@ const hostPause = { msPerSocket: 6, minMs: 60_000, maxMs: 300_000 } as const;
 export class Sampler {
   readonly #context: Context;
   readonly #showsNames: boolean;
+  readonly #baselines: Baselines;
   readonly #host: Place;
   readonly #unix: UnixWaits;
   readonly #sharedUnix: UnixWaits;
@@ -83,13 +85,14 @@ export class Sampler {
   /** The ports to which the host had no edge when its attempts to connect began to wait. */
   #unopenedPorts: ReadonlySet<number> = new Set();
 
-  constructor(context: Context, showsNames: boolean) {
+  constructor(context: Context, showsNames: boolean, baselines = new Baselines()) {
     this.#context = context;
     this.#showsNames = showsNames;
-    this.#host = this.#newPlace();
+    this.#baselines = baselines;
+    this.#host = this.#newPlace('host');
     const { unixSockets, sharedSockets, scheduler } = context.machine;
-    this.#unix = new UnixWaits(unixSockets, scheduler);
-    this.#sharedUnix = new UnixWaits(sharedSockets, scheduler);
+    this.#unix = new UnixWaits(unixSockets, scheduler, baselines.open('Unix sockets of the host'));
+    this.#sharedUnix = new UnixWaits(sharedSockets, scheduler, baselines.open('Unix sockets of containers'));
   }
 
   get hostJudge(): Pick<WaitJudge, 'sampleCount' | 'needsFollowUp' | 'isRelearning'> {
@@ -211,13 +214,9 @@ export class Sampler {
       for (const place of this.#places.values()) place.gap = 'the control groups cannot be read';
       return;
     }
-    // A service that is gone keeps its baseline, because a deployment may bring the service back.
-    for (const [unit, place] of this.#places) {
-      if (!directories.has(unit)) Object.assign(place, { waits: [], calls: [] });
-      if (!directories.has(unit) && this.#places.size > namespaceLimits.owners) this.#places.delete(unit);
-    }
+    this.#retireAbsentPlaces(directories);
     const present = [...directories].map(([unit, paths]) => {
-      const place = this.#places.get(unit) ?? this.#newPlace();
+      const place = this.#places.get(unit) ?? this.#newPlace(unit);
       this.#places.set(unit, place);
       return { unit, paths, place };
     });
@@ -258,6 +257,17 @@ export class Sampler {
     await Promise.all([...samples, hasContainers ? this.#sharedUnix.sample(context) : undefined]);
   }
 
+  /** A service that is gone keeps its baseline, because a deployment may bring the service back. */
+  #retireAbsentPlaces(present: ReadonlyMap<string, unknown>): void {
+    for (const [unit, place] of this.#places) {
+      if (present.has(unit)) continue;
+      Object.assign(place, { waits: [], calls: [] });
+      if (this.#places.size <= namespaceLimits.owners) continue;
+      this.#places.delete(unit);
+      this.#baselines.forget(unit);
+    }
+  }
+
   /** Only the pods that listen at a port can keep clients waiting. */
   #directoriesByUnit(): Map<string, string[]> | null {
     const { machine, network, self } = this.#context;
@@ -278,10 +288,10 @@ export class Sampler {
     return new Map(groups.map(([unit, members]) => [unit, members.map(({ pid }) => `/proc/${pid}/net`)]));
   }
 
-  #newPlace(): Place {
+  #newPlace(name: string): Place {
     const serverEnds = new ServerEnds(this.#context.machine);
     return {
-      judge: new WaitJudge(),
+      judge: new WaitJudge(this.#baselines.open(name)),
       serverEnds,
       waits: [],
       calls: [],

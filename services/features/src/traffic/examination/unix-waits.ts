@@ -9,6 +9,7 @@ import type { Scheduler } from '../../platform/scheduler.js';
 import { type UnixClients, unixPort } from '../../records/service-reports.js';
 import { Lasting } from './lasting.js';
 import type { Connection } from './sockets.js';
+import type { UsualWaits } from './usual-waits.js';
 import { type SampleContext, type UnusualWait, WaitJudge } from './waits.js';
 
 /** Fewer connections at a socket of an unknown service may be the session of a person. */
@@ -31,10 +32,11 @@ export class UnixWaits {
   gap: string | null = null;
   readonly #source: Source;
   readonly #lasting: Lasting;
-  readonly #judge = new WaitJudge();
+  readonly #judge: WaitJudge;
   #clients: ReadonlyMap<string, UnixClients> = new Map();
 
-  constructor(source: Source, scheduler: Scheduler) {
+  constructor(source: Source, scheduler: Scheduler, usual?: UsualWaits) {
+    this.#judge = new WaitJudge(usual);
     this.#source = source;
     this.#lasting = new Lasting(scheduler);
   }

@@ -12,6 +12,11 @@ export interface Load {
   readonly longestMs: number;
 }
 
+export interface UsualEdge {
+  readonly end: EdgeEnd;
+  readonly load: Load;
+}
+
 /** What one sample says about one edge. */
 export interface Reading {
   readonly end: EdgeEnd;
@@ -35,8 +40,19 @@ const probationMs = 180_000;
 const firstSamples = { count: 4, leadMs: 90_000 } as const;
 const noLoad: Load = { waiting: 0, slow: 0, longestMs: 0 };
 
+export function edgeKeyOf({ side, port, unit }: EdgeEnd): string {
+  return `${side} ${port} ${unit}`;
+}
+
 export class UsualWaits {
   #samples: Sample[] = [];
+
+  /** @param saved the summary of an earlier run, which takes the place of the first samples */
+  constructor(saved?: readonly UsualEdge[]) {
+    if (saved === undefined) return;
+    const readings = new Map(saved.map(({ end, load }) => [edgeKeyOf(end), { end, load }]));
+    for (let i = 0; i < firstSamples.count; i++) this.add(readings, Number.NEGATIVE_INFINITY);
+  }
 
   get sampleCount(): number {
     return this.#samples.length;
@@ -64,6 +80,18 @@ export class UsualWaits {
       slow: sorted('slow').at(-1) ?? 0,
       longestMs: sorted('longestMs').at(-1) ?? 0,
     };
+  }
+
+  /** Returns the usual load of each edge at which a client has waited, or null while the baseline is not complete. */
+  summarize(nowMs: number): UsualEdge[] | null {
+    // A symptom may still show that the first samples were taken during a fault.
+    const completedAtMs = this.#samples[minSamples - 1]?.atMs ?? nowMs;
+    if (nowMs - completedAtMs < firstSamples.leadMs || this.isIncomplete) return null;
+    const readings = new Map(this.#samples.flatMap((sample) => [...sample.readings]));
+    return [...readings].flatMap(([key, { end }]) => {
+      const load = this.loadOf(key, nowMs);
+      return load === null || load.waiting + load.longestMs === 0 ? [] : { end, load };
+    });
   }
 
   /** Returns the keys of the edges at which a unit has had waiting clients. */

@@ -4,7 +4,7 @@
  */
 import type { Wait } from '../../records/service-reports.js';
 import type { Connection } from './sockets.js';
-import { type EdgeEnd, type Load, type Reading, UsualWaits } from './usual-waits.js';
+import { type EdgeEnd, edgeKeyOf, type Load, type Reading, UsualWaits } from './usual-waits.js';
 
 export type UnusualWait = EdgeEnd & Wait;
 
@@ -50,8 +50,12 @@ const stuck = { afterMs: 45_000, waitMs: 4_000, abandoned: 2, calmMs: 180_000 } 
 export class WaitJudge {
   /** True while the samples of a fault leave the usual waits of an edge unknown. Every sample then enters the baseline. */
   isRelearning = false;
-  readonly #usual = new UsualWaits();
+  readonly #usual: UsualWaits;
   readonly #episodes = new Map<string, Episode>();
+
+  constructor(usual = new UsualWaits()) {
+    this.#usual = usual;
+  }
 
   get sampleCount(): number {
     return this.#usual.sampleCount;
@@ -169,7 +173,7 @@ function isStuck({ wasPrompt, abandoned, longestMs, seenAtMs, answeredAtMs }: Ep
 function groupByEdge(connections: readonly Connection[]): Map<string, Connection[]> {
   const edges = new Map<string, Connection[]>();
   for (const connection of connections) {
-    const key = `${connection.side} ${connection.port} ${connection.unit}`;
+    const key = edgeKeyOf(connection);
     if (edges.get(key)?.push(connection) === undefined) edges.set(key, [connection]);
   }
   return edges;
