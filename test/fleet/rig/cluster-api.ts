@@ -5,7 +5,7 @@ import type { MadeUpCluster } from './cluster.js';
 import { ControllerCounts } from './controller-counts.js';
 import { backendAddress, controllerAddress } from './ingress.js';
 import type { Machine } from './machine.js';
-import type { VirtualProcess } from './time.js';
+import { epochMs, type VirtualProcess } from './time.js';
 
 type DnsResult = Awaited<ReturnType<Probes['queryDns']>>;
 
@@ -173,9 +173,9 @@ function apiOf(cluster: MadeUpCluster, machine: Machine): Cluster {
     readMachine: async (name) => snapshot().machines.find((other) => other.name === name) ?? null,
     leaseRenewal: (name, namespace) =>
       answer('lease', () => {
-        if (namespace === undefined) return String(cluster.renewedAtMs(name));
+        if (namespace === undefined) return new Date(epochMs + cluster.renewedAtMs(name)).toISOString();
         const isStopped = cluster.isEtcdFull || (cluster.isSchedulerDead && name === 'kube-scheduler');
-        return isStopped ? 'stopped' : String(cluster.fleet.nowMs);
+        return new Date(epochMs + (isStopped ? 0 : cluster.fleet.nowMs)).toISOString();
       }),
     awaitsCertManager: async () => false,
     readPodEndpoint: async (pod) => {

@@ -73,7 +73,7 @@ export function openCluster(client: KubernetesClient, options: DaemonSetOptions)
       const lease: V1Lease = await client.objects
         .read({ apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata })
         .catch(throwApiServerError);
-      return lease.metadata?.resourceVersion ?? '';
+      return new Date(lease.spec?.renewTime ?? 0).toISOString();
     },
     awaitsCertManager: (podUid) => awaitsCertManager(client, namespace, podUid),
     readPodEndpoint: (pod) => {

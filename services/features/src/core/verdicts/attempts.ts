@@ -29,6 +29,8 @@ export interface QualityLimits {
   readonly slowMs?: number | null;
   /** Replaces the default rule by which the limit follows from the usual duration. */
   readonly slowMsFor?: (usualMs: number) => number;
+  /** The duration from which an attempt is slow while the usual duration is unknown. The default is 5 s. */
+  readonly plainlySlowMs?: number;
   /** The fraction of failed attempts from which a service is unreliable. The default is a tenth. */
   readonly unreliableShare?: number | null;
   /** How long the attempts must be slow. The default is 3 minutes. */
@@ -185,7 +187,7 @@ function countRuns(window: readonly boolean[]): number {
 const slowFactor = 5;
 const noticeableMs = 250;
 /** While the usual duration is unknown, an attempt is slow from this duration on. Healthy pages can take 3 or 4 s. */
-const plainlySlowMs = 5_000;
+const defaultPlainlySlowMs = 5_000;
 const medianAttempts = 9;
 const minSlowMs = 180_000;
 /** The usual duration at most doubles or halves in these times, so that it does not follow a fault upwards. */
@@ -217,7 +219,7 @@ class Durations {
   }
 
   add(durationMs: number | null, now: Now, limits: QualityLimits): void {
-    const { slowMs: fixedLimitMs, slowMsFor = defaultSlowMsFor, slowForMs = minSlowMs } = limits;
+    const { slowMsFor = defaultSlowMsFor, slowForMs = minSlowMs } = limits;
     const elapsedMs = Math.min(hourMs, now.monotonicMs - (this.#previous ?? now).monotonicMs);
     this.#previous = now;
     this.isUndecided = false;
@@ -229,7 +231,7 @@ class Durations {
     this.#latest = [...this.#latest, durationMs].slice(-medianAttempts);
     const typicalMs = Math.max(1, median(this.#latest));
     const hasMedian = this.#latest.length > medianAttempts / 2;
-    const limitMs = this.#limitMs(fixedLimitMs, slowMsFor);
+    const limitMs = this.#limitMs(limits);
     if (hasMedian && typicalMs >= limitMs) {
       this.#continueSlowness(typicalMs, now, slowForMs);
     } else if (hasMedian) {
@@ -239,7 +241,8 @@ class Durations {
     this.isUndecided = this.#slow?.isConfirmed === false || durationMs >= limitMs !== (this.#slow !== null);
   }
 
-  #limitMs(fixedLimitMs: number | null | undefined, slowMsFor: (usualMs: number) => number): number {
+  #limitMs(limits: QualityLimits): number {
+    const { slowMs: fixedLimitMs, slowMsFor = defaultSlowMsFor, plainlySlowMs = defaultPlainlySlowMs } = limits;
     const learnedLimitMs = this.#usualMs === 0 ? plainlySlowMs : slowMsFor(this.#usualMs);
     // A slow service must fall clearly below the limit to recover, so that its verdict does not flap.
     return (fixedLimitMs ?? learnedLimitMs) * (this.#slow?.isConfirmed === true ? 0.75 : 1);

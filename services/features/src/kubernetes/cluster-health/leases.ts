@@ -2,7 +2,9 @@
  * Tells without a write whether the control plane works. Kubelets renew their Leases every 10 s, and the scheduler and
  * the controller manager every 2 s. A Lease that stands still while the API server answers shows that its writer or etcd fails.
  */
+import type { Now } from '@starling/gossip';
 import type { Cluster } from '../../platform/kubernetes/cluster.js';
+import { acceptedAfterMs } from '../../platform/learning.js';
 import type { RoundResult } from './probe-round.js';
 
 const staleMs = 25_000;
@@ -20,26 +22,27 @@ export class Leases {
     this.#machine = machine;
   }
 
-  /** Reads the Leases once. A part is absent from the result if its Lease cannot be read or was never seen to change. */
-  async probe(nowMs: number): Promise<RoundResult> {
+  /** Reads the Leases once. A part is absent from the result if its Lease cannot be read or has not shown its state yet. */
+  async probe(now: Now): Promise<RoundResult> {
     const [writes, scheduler, controllers] = await Promise.all([
-      this.#read(nowMs, this.#machine),
-      this.#read(nowMs, 'kube-scheduler', 'kube-system'),
-      this.#read(nowMs, 'kube-controller-manager', 'kube-system'),
+      this.#read(now, this.#machine),
+      this.#read(now, 'kube-scheduler', 'kube-system'),
+      this.#read(now, 'kube-controller-manager', 'kube-system'),
     ]);
     // While nothing can be written, the other Leases say nothing about their writers.
     return writes?.failure ? { writes } : { writes, scheduler, controllers };
   }
 
-  async #read(nowMs: number, name: string, namespace?: string): Promise<RoundResult['writes']> {
+  async #read({ monotonicMs: nowMs, wallMs }: Now, name: string, namespace?: string): Promise<RoundResult['writes']> {
     const renewal = await this.#cluster.leaseRenewal(name, namespace).catch(() => null);
     if (renewal === null) return undefined;
     const key = `${namespace}/${name}`;
     const before = this.#renewals.get(key);
     const known = before?.renewal === renewal ? before : { renewal, seenAtMs: nowMs, isLive: before !== undefined };
     this.#renewals.set(key, known);
-    return known.isLive
-      ? { failure: nowMs - known.seenAtMs >= staleMs ? 'the lease is not renewed' : null }
-      : undefined;
+    if (nowMs - known.seenAtMs < staleMs) return known.isLive ? { failure: null } : undefined;
+    // A Lease that stopped long before this node started is a leftover, as after leader election was switched off.
+    const isInUse = known.isLive || wallMs - Date.parse(renewal) < acceptedAfterMs;
+    return isInUse ? { failure: 'the lease is not renewed', isPresent: true } : undefined;
   }
 }

@@ -2,12 +2,16 @@
 import type { Now } from '@starling/gossip';
 import { Sustained } from '../../platform/sustained.js';
 import { Attempts } from '../../core/verdicts/attempts.js';
+import type { Quality } from '../../core/verdicts/quality.js';
 import type { Part, PartDetails } from './details-record.js';
 import type { PartResult } from './probe-round.js';
 import type { PartHealth } from './record.js';
 
+/** A healthy cluster answers a DNS query or the read of one object in milliseconds. */
+const plainlySlowMs = 1_000;
+
 export class PartVote {
-  readonly attempts = new Attempts();
+  readonly attempts: Attempts;
   readonly #part: Part;
   readonly #down: Sustained;
   /** Fires for half a window after a failure, so that a common fault does not end as a fault of the last machine. */
@@ -17,7 +21,8 @@ export class PartVote {
   #reason: string;
 
   /** @param saved a failure from before a restart, whose finding must not resolve and fire again */
-  constructor(part: Part, saved?: PartHealth) {
+  constructor(part: Part, saved?: Pick<PartHealth, 'state' | 'sinceMs' | 'reason'>, quality?: Quality) {
+    this.attempts = new Attempts({}, quality);
     this.#part = part;
     this.#down = new Sustained(saved !== undefined);
     this.#state = saved?.state ?? 'working';
@@ -35,7 +40,7 @@ export class PartVote {
   }
 
   add({ failure, attempts = [] }: PartResult, now: Now, windowMs: number): void {
-    this.attempts.limits = { slowForMs: Math.max(windowMs, 60_000), unreliableForMs: 1.5 * windowMs };
+    this.attempts.limits = { plainlySlowMs, slowForMs: Math.max(windowMs, 60_000), unreliableForMs: 1.5 * windowMs };
     for (const attempt of attempts) this.attempts.add(attempt, now);
     // The upgrade of a single API server takes more than a minute. Any `keepMs` demands a second passing probe.
     const forMs = this.#part === 'api-server' ? 1.5 * windowMs : windowMs;

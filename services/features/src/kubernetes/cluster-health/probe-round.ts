@@ -9,6 +9,8 @@ import type { Part } from './details-record.js';
 export interface PartResult {
   /** Why the part could not be used in this round; null if it could. */
   readonly failure: string | null;
+  /** True if even a failure shows that the cluster has this optional part, and false if the part seems to be absent. */
+  readonly isPresent?: boolean;
   /** The single attempts of a part that can be slow or unreliable. */
   readonly attempts?: readonly Attempt[];
 }
@@ -69,10 +71,7 @@ export async function runProbeRound(
   const result: RoundResult = {
     dns,
     'upstream-dns': isDnsSound ? { failure: upstream.ok || upstream.isAnswered ? null : upstream.reason } : undefined,
-    'kube-proxy':
-      kubeProxy !== null && api?.ok !== false
-        ? { failure: kubeProxy.outcome === 'passed' ? null : kubeProxy.outcome }
-        : undefined,
+    'kube-proxy': kubeProxy !== null && api?.ok !== false ? resultOfKubeProxy(kubeProxy.outcome) : undefined,
   };
   if (apiServer === null || api === null || (!api.ok && api.stage === 'resolve')) return { result, known: learned };
   const failure = api.ok ? null : api.reason;
@@ -91,6 +90,11 @@ export async function runProbeRound(
   // broken. Cluster DNS is reached through a Service too, so do not report its failure as a second fault.
   const isServiceBroken = connections.some(({ outcome }) => outcome === 'passed');
   return { result: isServiceBroken ? { services: { failure } } : withApi, known: learned };
+}
+
+function resultOfKubeProxy(outcome: string): PartResult {
+  if (outcome === 'passed') return { failure: null };
+  return { failure: outcome, isPresent: outcome === 'wrong-status' || outcome === 'response-timeout' };
 }
 
 async function probeDns(

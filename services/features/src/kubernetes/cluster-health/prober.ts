@@ -1,5 +1,6 @@
 /** Probes the parts of the cluster from this pod, and publishes and saves their states when they change. */
 import { isDeepStrictEqual } from 'node:util';
+import { toHex } from '@starling/gossip/format';
 import type { FeatureContext, Reading } from '../../core/feature.js';
 import { emptyStrip } from '../../platform/probes/strip.js';
 import type { Task } from '../../platform/scheduler.js';
@@ -9,9 +10,15 @@ import { extendStrip } from './day-strip.js';
 import { allParts, clusterDetailsKind, leaseParts, type Part, type PartDetails } from './details-record.js';
 import type { Leases } from './leases.js';
 import { PartVote } from './part.js';
-import { type ProbeKnowledge, type RoundOptions, type RoundResult, runProbeRound } from './probe-round.js';
+import {
+  type PartResult,
+  type ProbeKnowledge,
+  type RoundOptions,
+  type RoundResult,
+  runProbeRound,
+} from './probe-round.js';
 import { type ClusterHealth, clusterHealthKind, type ClusterPart, clusterParts, type PartHealth } from './record.js';
-import type { SavedHealth } from './saved-health.js';
+import { restoreVotes, type SavedHealth } from './saved-health.js';
 
 export interface ProberOptions extends RoundOptions, Pick<FeatureContext, 'publish' | 'random' | 'scheduler'> {
   readonly network: Pick<FeatureContext['network'], 'nodeCount'> & { asOf(): { readonly cutOffSince?: string } };
@@ -30,7 +37,9 @@ export class ClusterProber {
   /** True while this machine is too busy to measure durations. */
   readonly ownDelay: OwnDelay;
   readonly #options: ProberOptions;
-  readonly #votes = new Map<Part, PartVote>();
+  readonly #votes: Map<Part, PartVote>;
+  /** The parts that only the previous run has seen. */
+  readonly #unprobed: Set<Part>;
   #known: ProbeKnowledge;
   /** The next round; null while a round runs. */
   #next: Task | null;
@@ -38,15 +47,23 @@ export class ClusterProber {
   #health: ClusterHealth | null = null;
   #levels: readonly string[] = [];
   #figures = '';
+  /** The details as they were last published. The file thus changes as rarely as the record. */
+  #savedDetails: string;
 
   constructor(options: ProberOptions) {
-    const { failed = [], endpoints = [], hasNameResolved = false } = options.saved.loaded ?? {};
+    const { details = '', endpoints = [], hasNameResolved = false } = options.saved.loaded ?? {};
     this.#options = options;
     this.ownDelay = new OwnDelay(options);
     this.#known = { endpoints, hasNameResolved };
-    for (const health of failed) this.#votes.set(health.part, new PartVote(health.part, health));
-    options.saved.track(() => ({ ...this.#known, failed: this.#healths().filter(({ state }) => state === 'failed') }));
-    if (failed.length > 0) this.#publish(options.windowMs);
+    this.#savedDetails = details;
+    this.#votes = restoreVotes(options.saved.loaded, options.clock.now().wallMs);
+    this.#unprobed = new Set(this.#votes.keys());
+    options.saved.track(() => ({
+      ...this.#known,
+      failed: this.#healths().filter(({ state }) => state === 'failed'),
+      details: this.#savedDetails,
+    }));
+    if ([...this.#votes.values()].some((vote) => levelsOf(vote.details).length > 0)) this.#publish(options.windowMs);
     // Delay the first probe randomly, since the pods of a rollout all start together.
     this.#next = this.#schedule((options.windowMs / roundsPerWindow.suspicious) * (1 + options.random()));
   }
@@ -99,7 +116,7 @@ export class ClusterProber {
       runProbeRound(this.#options, this.#known),
     );
     const leases = this.#options.leases();
-    const ofLeases = result['api-server']?.failure === null ? await leases?.probe(clock.now().monotonicMs) : undefined;
+    const ofLeases = result['api-server']?.failure === null ? await leases?.probe(clock.now()) : undefined;
     if (leases === null) for (const part of leaseParts) this.#votes.delete(part);
     // In a large Kubernetes cluster, each node probes less often. Wait longer before reporting a failure, so that all
     // nodes have probed by then. Otherwise a cluster-wide fault would look like a fault of the few machines that probed
@@ -129,15 +146,22 @@ export class ClusterProber {
         // An optional part keeps its vote, which is the only proof that the cluster has the part.
         if (!isOptional) this.#votes.delete(part);
         else if (vote?.details.state === 'failing') this.#votes.set(part, new PartVote(part));
-      } else if (vote !== undefined || !isOptional || result.failure === null) {
+      } else if (!isOptional || this.#isPresent(part, result)) {
         const attempts = (result.attempts ?? []).map((attempt) =>
           attempt.durationMs === null ? attempt : { ...attempt, durationMs: serviceTimeOf(attempt.durationMs) },
         );
         const current = vote ?? new PartVote(part);
         current.add({ ...result, attempts }, clock.now(), windowMs);
         this.#votes.set(part, current);
-      }
+        this.#unprobed.delete(part);
+      } else this.#votes.delete(part);
     }
+  }
+
+  /** A part that is absent after a restart was removed, as kube-proxy is by some network plugins. */
+  #isPresent(part: Part, { failure, isPresent }: PartResult): boolean {
+    if (failure === null || isPresent === true) return true;
+    return this.#votes.has(part) && !(isPresent === false && this.#unprobed.has(part));
   }
 
   #healths(): PartHealth[] {
@@ -157,7 +181,11 @@ export class ClusterProber {
     const isUrgent =
       !isDeepStrictEqual(levels, this.#levels) || (this.#isHurried && details.some(({ state }) => state === 'failing'));
     const figures = JSON.stringify([levels, details.map(figuresOf)]);
-    if (figures !== this.#figures) publish(clusterDetailsKind, { isNotifying, parts: details }, { isUrgent });
+    if (figures !== this.#figures) {
+      const record = { isNotifying, parts: details };
+      publish(clusterDetailsKind, record, { isUrgent });
+      this.#savedDetails = toHex(clusterDetailsKind.encode(record));
+    }
     this.#levels = levels;
     this.#figures = figures;
 
@@ -191,10 +219,11 @@ function levelsOf({ part, state, quality: { slow, unreliable } }: PartDetails): 
 }
 
 /** Rounds the figures of a part coarsely, so that a node publishes only when they have changed clearly. */
-function figuresOf({ part, state, quality: { slow, unreliable } }: PartDetails): unknown[] {
+function figuresOf({ part, state, quality: { usualMs, slow, unreliable } }: PartDetails): unknown[] {
   return [
     part,
     state,
+    Math.ceil(usualMs / 50),
     slow && Math.round(2 * Math.log2(slow.typicalMs)),
     unreliable && Math.round(10 * unreliable.share),
   ];

@@ -247,7 +247,7 @@ export interface Cluster {
   /** Resolves to null if the Node object does not exist. */
   readMachine(name: string): Promise<ClusterMachine | null>;
   /**
-   * Returns a string that changes whenever a Lease is renewed. By default, the Lease belongs to the named machine's
+   * Returns the time of a Lease's last renewal in ISO 8601. By default, the Lease belongs to the named machine's
    * kubelet, whose renewal shows that the kubelet is alive.
    */
   leaseRenewal(name: string, namespace?: string): Promise<string>;
