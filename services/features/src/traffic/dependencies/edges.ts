@@ -64,6 +64,8 @@ export interface SavedEdge {
   formerPort?: number;
   /** Present while the edge is failing. `sinceMs` is a Unix time. */
   readonly failure?: { readonly sinceMs: number; readonly isRefused: boolean };
+  /** Present in place of `failure` while attempts fail, but have not failed for long enough yet. */
+  readonly suspicion?: SavedEdge['failure'];
 }
 
 interface Failure {
@@ -77,7 +79,7 @@ interface Failure {
   wasServerDown: boolean;
 }
 
-export interface Edge extends Omit<SavedEdge, 'failure'> {
+export interface Edge extends Omit<SavedEdge, 'failure' | 'suspicion'> {
   readonly firstSeenMs: number;
   lastUsedMs: number;
   scansInUse: number;
@@ -117,7 +119,7 @@ export class EdgeLedger {
 
   constructor(saved: readonly SavedEdge[], nowMs: number) {
     this.#scannedAtMs = nowMs;
-    for (const { failure, ...known } of saved) {
+    for (const { suspicion, failure = suspicion, ...known } of saved) {
       // A saved edge that the first scan sees in use counts as steady, so a refusal right after a restart is noticed.
       const history = { lastUsedMs: nowMs, scansInUse: 3, streak: 2 };
       const edge = { ...newEdge(known, Number.NEGATIVE_INFINITY), ...known, ...history };
@@ -126,8 +128,8 @@ export class EdgeLedger {
           ...failure,
           lastEvidenceMs: nowMs,
           server: 'open',
-          delayMs: 0,
-          delay: new Sustained(true),
+          delayMs: suspicion === undefined ? 0 : failingAfterMs.open,
+          delay: new Sustained(suspicion === undefined),
           wasServerDown: false,
         };
       this.#edges.set(keyOf(edge), edge);
@@ -277,7 +279,7 @@ export class EdgeLedger {
       // Round down to a power of two, so that the file is rarely written.
       usedMs: edgeLimits.earnMs * 2 ** Math.floor(Math.log2(usedMs / edgeLimits.earnMs)),
       ...(formerPort !== undefined && { formerPort }),
-      ...(failure?.delay.isFiring === true && { failure: { sinceMs: failure.sinceMs, isRefused: failure.isRefused } }),
+      ...(failure !== null && savedFormOf(failure)),
     }));
   }
 
@@ -336,6 +338,10 @@ export class EdgeLedger {
     const keptMs = isEarned(edge) ? Math.max(edgeLimits.minKeptMs, edge.usedMs) : edgeLimits.earnMs;
     return edge.failure === null && nowMs - edge.lastUsedMs > keptMs;
   }
+}
+
+function savedFormOf({ sinceMs, isRefused, delay }: Failure): Pick<SavedEdge, 'failure' | 'suspicion'> {
+  return delay.isFiring ? { failure: { sinceMs, isRefused } } : { suspicion: { sinceMs, isRefused } };
 }
 
 /** Returns true if the connections of an edge vanished when the refusals of its machine rose. */

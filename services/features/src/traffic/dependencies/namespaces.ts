@@ -93,6 +93,7 @@ interface Owner {
 export class NamespaceOwners {
   readonly #context: LearnerContext;
   readonly #source: NamespaceSource;
+  readonly #startedAtMs: number;
   readonly #owners = new Map<string, Owner>();
   readonly #pace: Pace = {
     countersMs: 30_000,
@@ -110,8 +111,9 @@ export class NamespaceOwners {
   constructor(context: LearnerContext, source: NamespaceSource, saved: readonly SavedOwner[], onTick: () => void) {
     this.#context = context;
     this.#source = source;
+    this.#startedAtMs = context.clock.now().monotonicMs;
     for (const { owner, edges } of saved) this.#addOwner(owner, edges);
-    context.scheduler.every(learnerLimits.tickMs, () => this.#tick().then(onTick));
+    context.scheduler.every(learnerLimits.tickMs, () => this.tick().then(onTick));
   }
 
   /** Returns the owners that listen or have earned an edge, sorted by name. */
@@ -159,7 +161,8 @@ export class NamespaceOwners {
     this.#owners.set(name, owner);
   }
 
-  async #tick(): Promise<void> {
+  /** Reads the counters of all owners, and scans the owners that are due. */
+  async tick(): Promise<void> {
     const directories = orUnknown(() => this.#directoriesByOwner());
     if (directories === null) return;
     for (const name of directories.keys())
@@ -221,6 +224,7 @@ export class NamespaceOwners {
       const traces = counters.isSurging ? flow.traces : flow.closedPorts.length;
       return address === null ? [] : { node: null, flow: { ...flow, address, traces }, isSeenByServer: false };
     });
+    if (counters.isSurging) this.#trustFirstEdges(ledger);
     // A new release may ask a known server for a wrong port, and a Service may have another port than its pods.
     for (const { address, port, isRetrying } of sightings.map(({ flow }) => flow))
       if ((isRetrying || owner.unseen.has(address)) && ledger.earned.some((edge) => edge.address === address))
@@ -233,6 +237,15 @@ export class NamespaceOwners {
     else sightings.push(...calls.flatMap((call) => sightingsByServer(call, ledger)));
     ledger.extendLastScan(calmAtMs);
     return this.#namedScan(sightings, owner);
+  }
+
+  /**
+   * The calls of this node's first minute are usually much older than the node. If attempts begin to fail before these calls
+   * have finished their probation, the calls count as earned, because otherwise their outage would never be reported.
+   */
+  #trustFirstEdges(ledger: EdgeLedger): void {
+    for (const { node, address, port, firstSeenMs } of ledger.all)
+      if (firstSeenMs - this.#startedAtMs < learnerLimits.minPauseMs) ledger.inherit({ node, address, port });
   }
 
   async #noteShortCalls(server: Owner, ownAddresses: readonly string[], incoming: readonly Flow[]): Promise<void> {

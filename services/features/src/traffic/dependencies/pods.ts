@@ -22,6 +22,7 @@ import { ServiceNames } from './service-names.js';
 import { namespaceEdgesFile } from './stored.js';
 
 const saveIntervalMs = 60_000;
+const republishMs = 1_000;
 
 /** @param daemonSet the DaemonSet of the nodes, as `namespace/name` */
 export async function learnPodEdges(
@@ -65,7 +66,7 @@ export async function learnPodEdges(
       reportsAbout(view, service).some(({ state }) => state === 'unready' || state === 'unserved') ? 'closed' : 'open',
     inheritedBy: (workload) => applicationMapOf(view).byCaller.get(workload) ?? [],
   };
-  const learner = new NamespaceOwners(context, source, saved.loaded?.owners ?? [], () => {
+  const publishEdges = (): void => {
     const learned = learner
       .edges()
       // Checks and entrances evaluate the nodes' own requests, which a NetworkPolicy may block without any harm.
@@ -78,7 +79,10 @@ export async function learnPodEdges(
     );
     const edges = entriesForRecord(learned);
     publish(podEdgesKind, edges, { faults: edges.filter(({ uses }) => uses.some(hasFailed)) });
-  });
+  };
+  const learner = new NamespaceOwners(context, source, saved.loaded?.owners ?? [], publishEdges);
+  // A restart withdraws the published edges, without which no fault of this machine's pods can be explained.
+  if (saved.loaded !== null) context.scheduler.after(republishMs, () => learner.tick().then(publishEdges));
   saved.track(() => ({ owners: learner.save() }), saveIntervalMs);
   return {
     lookForCause: (subjects) => {

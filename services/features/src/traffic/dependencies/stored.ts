@@ -4,6 +4,8 @@ import { type StateDeclaration, stored } from '../../core/state.js';
 import type { SavedEdge } from './edges.js';
 import type { SavedOwner } from './namespaces.js';
 
+const failureSchema = stored.object({ sinceMs: stored.number, isRefused: stored.boolean });
+
 function edgesSchema(address: Schema): Schema {
   return stored.list(
     stored.object(
@@ -14,7 +16,7 @@ function edgesSchema(address: Schema): Schema {
         units: stored.list(stored.text),
         usedMs: stored.number,
       },
-      { formerPort: stored.integer, failure: stored.object({ sinceMs: stored.number, isRefused: stored.boolean }) },
+      { formerPort: stored.integer, failure: failureSchema, suspicion: failureSchema },
     ),
   );
 }
