@@ -65,7 +65,7 @@ export interface FindingKind extends Quiet {
   readonly noticeMs?: number;
   /**
    * How long a restarted node needs to find the fault again, if the evidence was only in its memory. The fault is not
-   * resolved before that time.
+   * resolved before that time. For a finding of the whole network, the restart of any node counts.
    */
   readonly relearnMs?: number;
   /** True if the fault usually has a deeper cause, as a failed check has. Its first message waits briefly for evidence. */

@@ -105,6 +105,7 @@ export class Findings {
       exceptions,
     );
     this.log = new IncidentLog(view.now(), (node, id) => view.conditionStartMs(node, id));
+    this.#tracker.hasReturned = (key, startMs): boolean => this.log.hasReturned(key, startMs);
     view.subscribe({
       // Other records count from the next comparison of views on, which comes with each measurement.
       onNodeChanged: (_id, change) => (change === 'record' ? void (this.#hasNewRecord = true) : this.#onStateChanged()),

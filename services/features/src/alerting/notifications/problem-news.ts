@@ -99,6 +99,8 @@ export class ProblemNews {
 
   /** The cause in whose messages people have last seen the problem. */
   #listedUnder: ProblemNews | null = null;
+  /** The last such cause that had its message. A restart of a node can bring up another cause for a moment. */
+  #lastToldCause: ProblemNews | null = null;
   /**
    * True if this node has seen the problem stand alone before it had a message of its own. Only such a problem causes
    * an update when it becomes a victim, since senders of 0.2.0 give every victim a message of its own.
@@ -307,6 +309,7 @@ export class ProblemNews {
     const isDue = this.isAlerting && isCauseKnown;
     this.#mayBeFormerVictim = true;
     if (!this.#isListedElsewhere(cause)) this.#listedUnder = cause;
+    if (this.#listedUnder?.hasOwnMessage === true) this.#lastToldCause = this.#listedUnder;
     if (isDue) this.#noteSeverity(finding.severity);
     const isLinked = state !== 'firing' || finding.causeKey !== undefined;
     const isExplained = isCauseKnown && cause.problem.state === 'firing' && isLinked;
@@ -327,7 +330,7 @@ export class ProblemNews {
 
   /** Returns true if people know the given cause, and know this problem only as the victim of another cause. */
   #isListedElsewhere(cause: ProblemNews): boolean {
-    const isOtherCause = this.#listedUnder !== null && this.#listedUnder !== cause;
+    const isOtherCause = [this.#listedUnder, this.#lastToldCause].every((known) => known !== null && known !== cause);
     return isOtherCause && this.isListed && cause.hasOwnMessage && !this.#counts.isTold(this.#keyUnder(cause));
   }
 

@@ -10,6 +10,11 @@ import { incidentLabelOf, type Problem } from './problem.js';
 /** People have got the id of an incident that has lasted this long. */
 const announcedMs = 30_000;
 
+/** A check that only lacks its result, as after a restart of this node, is quiet without being muted. */
+export function isMuted({ isQuiet, quietReasons }: Finding): boolean {
+  return isQuiet === true && quietReasons?.every((reason) => reason === 'awaits-result') !== true;
+}
+
 /** A victim whose finding no longer names its cause. `before` is the victim's previous finding. */
 interface RecoveringVictim {
   readonly before: Finding;
@@ -27,7 +32,7 @@ export const muteOutlastsReboot: Exception<RecoveringVictim> = {
   name: 'mute-outlasts-reboot',
   reason: 'web-1 is back from a reboot at 09:01, and its services start until 09:02, so they stay muted meanwhile.',
   mends: 'Seeds: 19 of the 589 seeds from 300001 get a wrong answer without it.',
-  applies: ({ before, cause }) => cause.suspicion === 'planned' && before.isQuiet === true,
+  applies: ({ before, cause }) => cause.suspicion === 'planned' && isMuted(before),
 };
 
 export const latenessExplainsNothing: Exception<Problem> = {

@@ -29,6 +29,7 @@ class Rig {
       { wallMs: msAt(startMinute), monotonicMs: msAt(startMinute) },
       () => this.conditionStartMs,
     );
+    this.tracker.hasReturned = (key, startMs) => this.log.hasReturned(key, startMs);
   }
 
   /** Feeds the given findings to the log at this minute, and returns them as the API would serve them. */
@@ -302,6 +303,23 @@ describe('an incident with a victim', () => {
     expect(incidents.map(({ cause, outcome }) => [cause.finding.cause, outcome])).toEqual([
       ['shop', 'open'],
       ['filesystem-full', 'resolved'],
+    ]);
+  });
+
+  it('outlasts a gap of seconds, and never changes after its end, although its cause returns with the old start', () => {
+    const rig = new Rig();
+    const listIncidents = () => wholeIncidentsOf(rig.log.incidents.map((entry) => describeIncident(entry, 0)));
+    for (const minute of [1, 2.1]) {
+      rig.see(minute, disk(99), victimOf(disk(99)));
+      rig.see(minute + 1);
+    }
+    const [ended] = listIncidents();
+    expect(ended).toMatchObject({ start: timeAt(1), end: timeAt(3.1) });
+    for (const minute of [7, 8])
+      expect(rig.see(minute, disk(99), { ...victimOf(disk(99)), since: timeAt(7) })[0]?.since).toBe(timeAt(1));
+    expect(listIncidents()).toEqual([
+      ended,
+      expect.objectContaining({ start: timeAt(7), victims: [expect.anything()] }),
     ]);
   });
 

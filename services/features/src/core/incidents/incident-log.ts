@@ -4,6 +4,7 @@ import type { Now } from '@starling/gossip';
 import { isAbsence, isHarm, isOutage, kindOf } from '../finding-kinds.js';
 import { ClockSteps } from '../../platform/clock-steps.js';
 import { compareBadness, type LoggedIncident, withTextOf } from './incident.js';
+import { LiveIncidents } from './live-incidents.js';
 import { type Problem, rootOf } from './problem.js';
 import { causeStartMsOf, stepLimits, stepOf, withStep } from './steps.js';
 import { KeptTitles } from './titles.js';
@@ -77,6 +78,7 @@ export class IncidentLog {
   readonly #newestIds = new Map<string, string>();
   readonly #openIds = new Set<string>();
   readonly #titles = new KeptTitles();
+  readonly #live = new LiveIncidents();
   /**
    * The incidents with timestamps that were set since this process started, by id. These timestamps are corrected if
    * the system clock jumps. The value says which timestamps are meant: start and end (`both`), or only the end
@@ -134,6 +136,8 @@ export class IncidentLog {
    */
   withFixedStarts(findings: readonly Finding[], now: Now): readonly Finding[] {
     this.#followClock(now);
+    const open = [...this.#openIds].flatMap((id) => this.#byId.get(id) ?? []);
+    this.#live.update(open, now.monotonicMs);
     return findings.map((finding) => {
       if (finding.since === null) return finding;
       const startMs = this.#startOf(finding, now.wallMs);
@@ -141,7 +145,7 @@ export class IncidentLog {
       // An outage that follows a milder symptom, such as an unreliable check, has begun anew and may have another cause.
       const isNewOutage = known !== undefined && isOutage(finding) && known.steps[0]?.severity !== finding.severity;
       const since = new Date(
-        isNewOutage ? Math.max(known.startMs, startMs) : (known?.startMs ?? startMs),
+        isNewOutage ? Math.max(known.startMs, startMs) : known === undefined ? startMs : findingStartMsOf(known),
       ).toISOString();
       const wasCause = known?.finding.role === 'cause' && !this.#datedHere.has(known.id);
       const incident = wasCause && known.finding.incident;
@@ -150,6 +154,15 @@ export class IncidentLog {
       const causeSince = causeStartMs === undefined ? {} : { causeSince: new Date(causeStartMs).toISOString() };
       return { ...finding, since, ...causeSince, ...(incident && { incident }) };
     });
+  }
+
+  /**
+   * Returns true if a finding has returned with a start that lies within a final incident. For example, a stopped queue is
+   * listed again when a client needs the queue again. The new entry and its id then date from the return.
+   */
+  hasReturned(key: string, startMs: number): boolean {
+    const newest = this.#newestOf(key);
+    return newest !== undefined && startMs < newest.lastMs - sameStartMs && this.#live.isFinal(newest);
   }
 
   /** Opens the entries of the previous run again whose machines are absent, since nobody has seen these problems end. */
@@ -187,7 +200,7 @@ export class IncidentLog {
   /** Moves the start of harm back while this node is starting, since the node may have known only some of the votes. */
   #backdated(entry: LoggedIncident | undefined, startMs: number, nowMs: number): LoggedIncident | undefined {
     if (entry?.outcome !== 'open' || !isHarm(entry.finding) || this.#datedHere.get(entry.id) !== 'both') return entry;
-    if (startMs >= entry.startMs - sameStartMs || nowMs - this.#runStartMs > 2 * startupMs) return entry;
+    if (startMs >= findingStartMsOf(entry) - sameStartMs || nowMs - this.#runStartMs > 2 * startupMs) return entry;
     const backdated = { ...entry, startMs };
     this.#byId.set(entry.id, backdated);
     return backdated;
@@ -198,6 +211,7 @@ export class IncidentLog {
   }
 
   #onVanished(entry: LoggedIncident, problem: Problem, nowMs: number): void {
+    if (this.#live.isFinal(entry)) return;
     // A problem that was never logged, such as a check without a result after a restart, must not take a past entry out of its incident.
     if (entry.outcome !== 'open' && problem.startMs > entry.lastMs + sameStartMs) return;
     const finding = problem.wasSeen ? withRoleOf(problem, entry.finding) : entry.finding;
@@ -243,7 +257,8 @@ export class IncidentLog {
    */
   #continued(finding: Finding, startMs: number): LoggedIncident | undefined {
     const newest = this.#newestOf(finding.key);
-    if (newest === undefined || startMs <= newest.startMs + sameStartMs) return newest;
+    if (newest === undefined || this.#live.isFinal(newest)) return undefined;
+    if (startMs <= newest.startMs + sameStartMs) return newest;
     if (newest.outcome === 'open' && finding.since === null) return newest;
     // An entry is dated at the suspicion that came before its finding, and a restart forgets that suspicion.
     if (newest.outcome === 'unknown' && startMs <= Math.min(newest.lastMs, newest.startMs + newOccurrenceMs))
@@ -257,8 +272,9 @@ export class IncidentLog {
   }
 
   #open(problem: Problem, nowMs: number): void {
-    const { startMs } = problem;
     const finding = withRoleOf(problem, problem.finding);
+    const hasReturned = this.hasReturned(finding.key, problem.startMs);
+    const startMs = hasReturned ? nowMs : problem.startMs;
     if (this.#openIds.size >= incidentLimits.maxOpen) return;
     let id = incidentIdOf(finding.key, startMs);
     // An incident's id contains its start time in seconds, so the id may already exist if the clock was set back. In
@@ -266,7 +282,8 @@ export class IncidentLog {
     for (let laterMs = 1_000; this.#byId.has(id); laterMs += 1_000) id = incidentIdOf(finding.key, startMs + laterMs);
     this.#datedHere.set(id, 'both');
     const steps = [stepOf(finding, 0)];
-    this.#change({ id, startMs, lastMs: nowMs, outcome: 'open', source: 'observed', finding, steps });
+    const entry: LoggedIncident = { id, startMs, lastMs: nowMs, outcome: 'open', source: 'observed', finding, steps };
+    this.#change(hasReturned ? { ...entry, findingAgeMs: startMs - problem.startMs } : entry);
   }
 
   #continue(known: LoggedIncident, problem: Problem, nowMs: number, isFiring: (key: string) => boolean): void {
@@ -329,6 +346,10 @@ export class IncidentLog {
       if (this.#newestIds.get(finding.key) === id) this.#newestIds.delete(finding.key);
     }
   }
+}
+
+function findingStartMsOf({ startMs, findingAgeMs = 0 }: LoggedIncident): number {
+  return startMs - findingAgeMs;
 }
 
 /** Sets the role and the incident that the tracker remembers, which outlast the link between a victim and its cause. */

@@ -30,6 +30,8 @@ export interface IncidentStep extends Pick<Finding, 'severity' | 'text' | 'state
 /** The stored form of an incident. All times are Unix times by the clock of this node. */
 export interface LoggedIncident extends Pick<IncidentInfo, 'id' | 'outcome' | 'source' | 'acknowledgements'> {
   readonly startMs: number;
+  /** How old the finding was at `startMs`. Present only if the finding has returned after an earlier incident. */
+  readonly findingAgeMs?: number;
   /** For an open incident, when its finding was last seen. For a closed incident, its end. */
   readonly lastMs: number;
   /**

@@ -16,6 +16,7 @@ import { isOfMostMachines } from '../causes/most-machines.js';
 import { parseSubject } from '../causes/subject.js';
 import {
   idExceptions,
+  isMuted,
   latenessExplainsNothing,
   muteOutlastsReboot,
   pausedVictimStaysQuiet,
@@ -68,6 +69,8 @@ interface Tracked extends Writable<Problem> {
 }
 
 export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume'> {
+  /** Tells whether a start lies within an ended incident of the same finding, whose id must not be used again. */
+  hasReturned: (key: string, startMs: number) => boolean = () => false;
   /** The problems that have not ended, by the key of their finding. */
   readonly #open = new Map<string, Tracked>();
   readonly #ruleWindowMs: (rule: string) => number;
@@ -75,6 +78,8 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
   readonly #stopwatch: Stopwatch;
   /** The resolved critical problems, oldest first, each with the time of its end on the monotonic clock. */
   readonly #ended = new Map<Problem, number>();
+  /** The checksum changes when any node starts or stops. The time is on the monotonic clock. */
+  #processes = { checksum: 0, changedAtMs: 0 };
   #now: Now;
 
   /** @param ruleWindowMs returns how long a rule must collect values before it can fire */
@@ -115,6 +120,7 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
     const { findings, inhibited = [], ofAbsentNodes = [], nodes } = observation;
     this.#now = now;
     this.#stopwatch.update(now, clockErrorMs);
+    this.#followProcesses(nodes);
     for (const [problem, atMs] of this.#ended)
       if (now.monotonicMs - atMs > problemLimits.endedMs || this.#ended.size > problemLimits.maxEnded)
         this.#ended.delete(problem);
@@ -149,7 +155,7 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
   /** Returns true if the finding is a victim that a planned reboot has muted so far. */
   wasExpected({ key }: Finding): boolean {
     const problem = this.#open.get(key);
-    return problem?.cause?.finding.suspicion === 'planned' && problem.finding.isQuiet === true;
+    return problem?.cause?.finding.suspicion === 'planned' && isMuted(problem.finding);
   }
 
   #add(finding: Finding, state: Problem['state']): Tracked {
@@ -167,7 +173,7 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
       cause: null,
       hasVictims: false,
       hasOutlastedCause: false,
-      incidentId: incidentIdOf(finding.key, startMs),
+      incidentId: incidentIdOf(finding.key, this.hasReturned(finding.key, startMs) ? wallMs : startMs),
       addedAtMs: monotonicMs,
       openedAtMs: monotonicMs,
       linkedAtMs: monotonicMs,
@@ -285,11 +291,24 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
     problem.goodSinceMs = isRecovery(verdict) ? (problem.goodSinceMs ?? nowMs) : null;
     // Right after its start, this node does not know the other nodes yet, and must not take them for forgotten.
     if (!wasSeen && nowMs - problem.addedAtMs < problemLimits.restartMs) return { state: 'unknown' };
+    if (this.#isAnyNodeRelearning(problem)) return { state: 'unknown' };
     if (problem.goodSinceMs === null || node === undefined || node.incarnation === incarnation || isAbsence(finding))
       return verdict;
     const ruleMs = finding.isCondition ? this.#ruleWindowMs(finding.cause) : (kindOf(finding.cause).relearnMs ?? 0);
     const waitMs = problemLimits.restartMs + (ruleMs <= problemLimits.maxRuleWindowMs ? ruleMs : 0);
     return nowMs - problem.goodSinceMs < waitMs ? { state: 'unknown' } : verdict;
+  }
+
+  /** Any node may hold the evidence for a finding of the whole network, and loses that evidence when it restarts. */
+  #isAnyNodeRelearning({ finding, goodSinceMs }: Tracked): boolean {
+    if (finding.node !== '' || goodSinceMs === null) return false;
+    const sinceMs = Math.min(goodSinceMs, this.#processes.changedAtMs);
+    return this.#now.monotonicMs - sinceMs < (kindOf(finding.cause).relearnMs ?? 0);
+  }
+
+  #followProcesses(nodes: readonly NodeStatus[]): void {
+    const checksum = nodes.reduce((sum, { state, incarnation }) => sum + (state === 'left' ? 0 : incarnation), 0);
+    if (checksum !== this.#processes.checksum) this.#processes = { checksum, changedAtMs: this.#now.monotonicMs };
   }
 
   /** A fault of most machines is not over while two machines may still have it. Returns undefined if it is over. */

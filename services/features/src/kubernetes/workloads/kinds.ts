@@ -14,6 +14,7 @@ export const workloadKinds: FindingKinds = {
       'Read the events of its pods with `kubectl describe pod`. After a rollout, `kubectl rollout history` or `helm history` lists the revisions to go back to.',
   },
   'service-unreachable': {
+    relearnMs: 60_000,
     class: 'service',
     effect: 'stops',
     isSymptom: true,
@@ -24,6 +25,7 @@ export const workloadKinds: FindingKinds = {
       'Check the network policies of both namespaces, and the address and port that the caller is configured with.',
   },
   'service-unserved': {
+    relearnMs: 60_000,
     class: 'service',
     effect: 'stops',
     phrases: ['needs a Service without a server', 'need Services without a server'],
@@ -32,6 +34,7 @@ export const workloadKinds: FindingKinds = {
     advice: 'Compare the selector and `targetPort` of the Service with its pods, or scale the workload up.',
   },
   'service-suspected': {
+    relearnMs: 60_000,
     leadType: 'fault',
     class: 'service',
     effect: 'stops',

@@ -40,7 +40,8 @@ export interface ServiceReports {
 
 export class ServiceReporter {
   readonly #watch: Pick<WorkloadWatch, 'service'>;
-  readonly #faults = new SustainedSet<string>();
+  /** The Unix time at which the fault of each Service began. */
+  #faultStartsMs = new Map<string, number>();
   readonly #unselected = new SustainedSet<string>();
   /** The workloads that were last seen behind each Service. A pod without an address is not behind its Service. */
   #backers = new Map<string, readonly string[]>();
@@ -64,7 +65,7 @@ export class ServiceReporter {
   }
 
   report(round: ServiceRound): ServiceReports {
-    const { histories, map, checked, nowMs } = round;
+    const { histories, map, checked } = round;
     const checkedServices = new Set(checked.values());
     const earlier = [...(round.agreed ?? []).filter(({ state }) => state === 'awaited'), ...this.#awaited];
     const services = [
@@ -81,11 +82,11 @@ export class ServiceReporter {
     );
     const faults = this.#faultsOf(used, round);
     const hasFailingCaller = (service: string): boolean => map.byService.get(service)?.some(hasFailed) === true;
-    this.#faults.update(faults.keys(), nowMs, { forMs: 0 });
+    this.#dateFaults([...faults.keys()], round);
     // A large cluster always has some broken Services, which must not displace a Service whose callers fail.
     const rankOf = ({ name }: WorkloadReport): number => Number(!hasFailingCaller(name) && !checkedServices.has(name));
     const urgent = [...faults.values()]
-      .map((fault) => ({ ...fault, sinceMs: this.#faults.sinceMs(fault.name) ?? 0 }))
+      .map((fault) => ({ ...fault, sinceMs: this.#faultStartsMs.get(fault.name) ?? 0 }))
       .sort((a, b) => rankOf(a) - rankOf(b));
     urgent.push(...this.#awaited);
     for (const [check, service] of checked) {
@@ -142,6 +143,16 @@ export class ServiceReporter {
         .sort((a, b) => (a.reason < b.reason ? -1 : 1))
         .slice(0, awaitedLimits.callers);
     });
+  }
+
+  /** A watcher that has just started keeps the start that the other watchers have seen. */
+  #dateFaults(services: readonly string[], { agreed = [], nowMs }: ServiceRound): void {
+    const inherited = agreed.filter(({ state }) => state === 'unserved' || state === 'unready');
+    const knownMs = new Map([
+      ...inherited.map(({ name, sinceMs }) => [name, sinceMs] as const),
+      ...this.#faultStartsMs,
+    ]);
+    this.#faultStartsMs = new Map(services.map((service) => [service, knownMs.get(service) ?? nowMs]));
   }
 
   #backersOf(service: string, histories: ServiceRound['histories']): readonly string[] {
