@@ -6,7 +6,7 @@ import { isOutage } from '../finding-kinds.js';
 import { type Exception, findException, holds } from '../exceptions.js';
 import { canDoHarm, isBroad, isWitnessed } from './broad-faults.js';
 import { datingLagOf, datingLags, latestStartOf, letsRequestsThrough, type Link } from './evidence.js';
-import { type Fault, type GroupingContext, isDated, isFullDisk } from './fault.js';
+import { type Fault, type GroupingContext, isDated, isFullDisk, isStoppedOnRequest } from './fault.js';
 
 /** A fault that has reached the subject of a victim. */
 export interface Candidate extends Link {
@@ -36,7 +36,9 @@ const harmDespiteWork: readonly Exception<Candidate>[] = [
     reason:
       'A database has crashed every few minutes since 09:00, so it explains the shop, although the shop answered in between.',
     mends: 'Unconfirmed: the callers of pods that are killed again and again work between the kills (94849226).',
-    applies: ({ cause }) => cause.facts.course === 'recurring',
+    // A part of the cluster, such as DNS, fails and works in step with the crashing pods that provide the part.
+    applies: ({ cause, victim }) =>
+      cause.facts.course === 'recurring' || (isCrashLoop(cause) && victim.subject.type === 'cluster'),
   },
   {
     name: 'port-of-stopped-unit',
@@ -103,6 +105,12 @@ const principles: readonly Objection[] = [
     verdict: 'This fault is in another Kubernetes cluster.',
     applies: ({ cause, victim }) =>
       new Set([cause, victim].flatMap(({ finding }) => finding.owners?.[0]?.cluster ?? [])).size > 1,
+  },
+  {
+    name: 'stopped-on-request',
+    reason: 'Somebody stopped the replica while the primary database was down, and a database stops no other service.',
+    verdict: 'The service was stopped on request.',
+    applies: ({ victim, isRemote }) => isRemote && isStoppedOnRequest(victim),
   },
   {
     name: 'guess',
