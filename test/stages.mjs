@@ -247,7 +247,14 @@ export const stages = [
     isInGate: false,
     hangMinutes: 60,
     steps: [
-      { files: ['test/fleet/week/', 'test/fleet/search/seeds.long.test.ts', 'test/fleet/many-workloads.long.test.ts'] },
+      {
+        files: [
+          'test/fleet/week/',
+          'test/fleet/search/seeds.long.test.ts',
+          'test/fleet/many-workloads.long.test.ts',
+          'test/fleet/exceptions.long.test.ts',
+        ],
+      },
     ],
   },
   {

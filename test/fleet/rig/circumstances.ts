@@ -4,12 +4,13 @@
  *
  * - `early`: the fault comes as the nodes start, and must be told. It is repaired, and the story judges its next outage.
  * - `twice`: the fault is repaired and returns. The story judges the second outage, which must not change the first.
- * - `restarted`: all nodes restart just before the fault.
+ * - `restarted`: all nodes restart just before the fault, and again while the fault lasts.
  * - `replaced`: the nodes are replaced one by one before the fault, by nodes with new keys and without stored files.
  * - `stalled`: the senders keep stalling.
  */
 import assert from 'node:assert/strict';
 import type { MadeUpCluster } from './cluster.js';
+import { EndedIncidents } from './ended-incidents.js';
 import type { Fleet, Message } from './fleet.js';
 import { prepareRepair } from './repair.js';
 import { starve } from './starvation.js';
@@ -21,6 +22,9 @@ export type Circumstance = (typeof circumstances)[number];
 
 /** The healthy time between two outages of one fault. */
 export const pauseMs = 180_000;
+
+/** Every named fault has been told after this time, so the second restart must add no message. */
+const restartAfter = '3m';
 
 /** Returns the circumstance that the environment selects, or else the given circumstance. */
 export function chooseCircumstance(usual: Circumstance = 'plain'): Circumstance {
@@ -39,6 +43,8 @@ export interface NamedFault {
   readonly plant: () => unknown;
   /** How long each outage lasts. */
   readonly duration: Duration;
+  /** The healthy time between two outages. The default is `pauseMs`. */
+  readonly pause?: Duration;
 }
 
 /** Plays a fault, and resolves to the messages about its last outage. That outage still lasts. */
@@ -48,19 +54,24 @@ export async function playFault(fault: NamedFault, circumstance = chooseCircumst
   if (circumstance !== 'early') await warmUp();
   if (circumstance !== 'early' && circumstance !== 'twice') {
     await disturbNodes(fleet, circumstance);
-    await playOutage(fault);
+    await playOutage(circumstance === 'restarted' ? { ...fault, duration: restartAfter } : fault);
+    if (circumstance === 'restarted') {
+      await disturbNodes(fleet, circumstance);
+      await fleet.run('1m');
+      fleet.takeTexts();
+    }
     // A message from before the fault is a mistake that the story must see.
     return fleet.messages;
   }
+  const { changes } = new EndedIncidents(fleet);
   const first = await playOutage(fault);
   assert(first.length > 0, `The first outage was not told.\n${fleet.describe()}`);
   repair();
   await fleet.until(() => fleet.messages.at(-1)?.text.includes('Resolved') === true && isWell(fleet), '20m');
-  await fleet.run(pauseMs);
+  await fleet.run(fault.pause ?? pauseMs);
   if (circumstance === 'early') await warmUp();
-  const past = await listEndedIncidents(fleet);
   const messages = await playOutage(fault);
-  await expectUnchanged(fleet, past);
+  assert.equal(changes.join('\n'), '');
   return messages;
 }
 
@@ -69,7 +80,7 @@ export async function disturbNodes(fleet: Fleet, circumstance: Circumstance): Pr
   if (circumstance === 'stalled')
     for (const machine of fleet.machines.filter(({ spec }) => spec.isSender)) starve(machine, { isGradual: true });
   if (circumstance === 'restarted')
-    for (const { node } of fleet.machines) {
+    for (const { node } of fleet.machines.filter(({ isOn }) => isOn)) {
       node.restart();
       await fleet.run('5s');
     }
@@ -93,36 +104,4 @@ async function playOutage({ fleet, plant, duration }: NamedFault): Promise<Messa
 
 function isWell(fleet: Fleet): boolean {
   return fleet.findings().every(({ isQuiet }) => isQuiet === true);
-}
-
-/** What an ended incident must keep: one line for each of its members, by the id of the incident. */
-type Incidents = Map<string, string[]>;
-
-async function listIncidents(fleet: Fleet, from: string): Promise<Incidents> {
-  const { incidents } = await fleet.api('listIncidents', { from, isHealthCheck: true });
-  const linesById: Incidents = new Map();
-  for (const { id, incidentId = id, title, start, end } of incidents)
-    linesById.set(incidentId, [...(linesById.get(incidentId) ?? []), `${title}, ${start} to ${end ?? 'now'}`].sort());
-  return linesById;
-}
-
-/** Resolves to the ended incidents by the name of their node. */
-async function listEndedIncidents(fleet: Fleet): Promise<Map<string, Incidents>> {
-  const byNode = new Map<string, Incidents>();
-  for (const { name } of fleet.machines) {
-    const incidents = [...(await listIncidents(fleet, name))];
-    byNode.set(name, new Map(incidents.filter(([, lines]) => !lines.some((line) => line.endsWith(' to now')))));
-  }
-  return byNode;
-}
-
-async function expectUnchanged(fleet: Fleet, past: ReadonlyMap<string, Incidents>): Promise<void> {
-  for (const [name, ended] of past) {
-    if (!fleet.isAnswering(name)) continue;
-    const present = await listIncidents(fleet, name);
-    for (const [id, lines] of ended) {
-      const change = ['Before:', ...lines, 'Now:', ...(present.get(id) ?? [])].join('\n');
-      assert.deepEqual(present.get(id), lines, `An ended incident of ${name} has changed.\n${change}`);
-    }
-  }
 }

@@ -32,6 +32,10 @@ import { Service } from './service.js';
 import { type Duration, epochMs, toMs, type VirtualProcess } from './time.js';
 import { FleetTransport, gossipPort } from './transport.js';
 
+/** STARLING_TEST_WITHOUT switches one exception of the logic of causes off, to show that its story then fails. */
+const omittedException = process.env['STARLING_TEST_WITHOUT'];
+const exceptions = { allows: (name: string): boolean => name !== omittedException };
+
 export const textFileFolder = '/var/lib/starling/metrics';
 /** A stored file with this content is set aside. Any other unreadable file fails the test. */
 export const damagedContent = '{"cut": ';
@@ -163,7 +167,7 @@ export class NodeService extends Service {
     // The node recognizes its own ports by its open files.
     process.after(201, () => {
       for (const [port, inode] of this.listeners) machine.files.link(`/proc/self/fd/${port}`, `socket:[${inode}]`);
-      const base = this.adapt(this.#createBase(process), process);
+      const base = this.adapt({ ...this.#createBase(process), exceptions }, process);
       this.#running = machine.timeline.whileLoading(startNode(machine.fleet.spec.adapt?.(base, machine) ?? base));
       this.#running.catch((error: unknown) => machine.fleet.errors.push(`${machine.name}: ${String(error)}`));
     });

@@ -1,4 +1,4 @@
-/** Compares what the chat received with the truth about a run. Only the last three properties rest on a node's word. */
+/** Compares what the chat received with the truth about a run. Only the last four properties rest on a node's word. */
 import type { Defect, Harm } from '../rig/visitors.js';
 import type { ActName } from './acts.js';
 import { type Lead, readChat, type Statement, type Subject } from './chat.js';
@@ -37,6 +37,7 @@ export const properties = {
   truthful: 'runs whose resolved messages, last messages and claims that a fault is older than an incident are true',
   waited: 'runs in which no finding was quiet for longer than its reason allows',
   believed: 'runs in which the webhook and the pager followed the status in time',
+  final: 'runs in which no ended incident changed its title, members or times',
   agreed: 'runs that ended with the same count, ids and outcomes on every surface',
 } as const;
 
@@ -129,6 +130,7 @@ export function judge(run: Run): Verdict {
     ].slice(0, 1),
     waited: run.longWaits?.slice(0, 1) ?? [],
     believed: run.falseBeliefs?.slice(0, 1) ?? [],
+    final: run.changedIncidents?.slice(0, 1) ?? [],
     agreed: run.disagreements?.slice(0, 1) ?? [],
   };
   // A mishap may delay or repeat a message, and has findings of its own.

@@ -1,9 +1,11 @@
 /** A scenario is plain data, so that it can be generated, shrunk, printed and pasted into a test. */
-import { type Circumstance, disturbNodes, pauseMs } from '../rig/circumstances.js';
+import { type Circumstance, disturbNodes } from '../rig/circumstances.js';
+import { EndedIncidents } from '../rig/ended-incidents.js';
 import { Fleet, type FleetSpec, type Message } from '../rig/fleet.js';
 import { type Defect, type Harm, idOf, outcomeOf, Visitors } from '../rig/visitors.js';
 import { type Act, type ActName, acts, serviceOf } from './acts.js';
 import { Beliefs } from './beliefs.js';
+import { underCircumstance } from './circumstances.js';
 import { startCluster } from './cluster/start.js';
 import { outcomesInCluster } from './cluster/truth.js';
 import { Browsing } from './partial/browsing.js';
@@ -53,6 +55,8 @@ export interface Run {
   readonly falseBeliefs?: readonly string[];
   /** The findings that sent no message for longer than their reason allows. */
   readonly longWaits?: readonly string[];
+  /** The incidents that have changed after their end. */
+  readonly changedIncidents?: readonly string[];
   /** Where the routes, the metrics and the messages contradicted each other at the end. */
   readonly disagreements?: readonly string[];
   readonly startMs: number;
@@ -69,18 +73,6 @@ const recoveryMs = 30_000;
 /** The nodes need this time to learn the edges. */
 const warmUp = '4m';
 
-/** Returns a scenario in which all steps end, and happen again after a pause. */
-function repeated(scenario: Scenario): Scenario {
-  const { steps, end } = scenario;
-  const shift = end + pauseMs / 1_000;
-  const again = steps.map((step) => ({
-    ...step,
-    at: step.at + shift,
-    ...(step.until !== undefined && { until: step.until + shift }),
-  }));
-  return { ...scenario, steps: [...steps.map((step) => ({ until: end, ...step })), ...again], end: end + shift };
-}
-
 async function startFleet(
   { seed, parts, senders, circumstance = 'plain' }: Scenario,
   system: System,
@@ -90,12 +82,13 @@ async function startFleet(
     ? startCluster(system, seed, adapt)
     : Fleet.start({ ...fleetSpecOf(system, seed, senders), adapt }));
   if (circumstance !== 'early') await fleet.run(warmUp);
-  await disturbNodes(fleet, circumstance);
+  // The restarts of a scenario are among its steps.
+  if (circumstance !== 'restarted') await disturbNodes(fleet, circumstance);
   return fleet;
 }
 
 export async function play(scenario: Scenario, { adapt, onWarmedUp }: PlayOptions = {}): Promise<Run> {
-  const { parts, steps, end, senders } = scenario.circumstance === 'twice' ? repeated(scenario) : scenario;
+  const { parts, steps, end, senders } = underCircumstance(scenario);
   const system = systemOf(parts);
   const isCluster = parts.includes('kubernetes');
   const fleet = await startFleet(scenario, system, adapt);
@@ -104,6 +97,7 @@ export async function play(scenario: Scenario, { adapt, onWarmedUp }: PlayOption
   const browsing = routerOf(parts) === undefined ? undefined : Browsing.of(fleet);
   const { harms } = new Visitors(fleet, '2s', isCluster ? outcomesInCluster : browsing?.outcomes.bind(browsing));
   const beliefs = new Beliefs(fleet);
+  const { changes: changedIncidents } = new EndedIncidents(fleet);
   const deeds: Deed[] = [];
   for (const step of steps)
     fleet.after(step.at * 1_000, () => {
@@ -121,7 +115,7 @@ export async function play(scenario: Scenario, { adapt, onWarmedUp }: PlayOption
     });
   await fleet.run(end * 1_000);
   const truth = structuredClone({ harms, ...(browsing !== undefined && { harmedAtMs: browsing.harmedAtMs }) });
-  const run = { system, deeds, ...truth, messages: fleet.messages, startMs, endMs: fleet.nowMs };
+  const run = { system, deeds, ...truth, changedIncidents, messages: fleet.messages, startMs, endMs: fleet.nowMs };
   const longWaits = [...beliefs.waits.errors];
   return { ...run, falseBeliefs: [...beliefs.errors], longWaits, disagreements: await lastingDisagreements(fleet) };
 }
