@@ -59,7 +59,11 @@ export interface CountedRequests {
   /** The latest span of Unix time before an alarm in which visitors got their usual answers. Releases up to 0.7.0 lack it. */
   readonly servedSinceMs?: number;
   readonly servedUntilMs?: number;
+  /** The Unix time at which the last bad step of an open or just ended alarm has ended. The alarm's counts end there too. */
+  readonly harmUntilMs?: number;
 }
+
+type AddedField = 'servedSinceMs' | 'servedUntilMs' | 'harmUntilMs';
 
 export interface RequestCounts {
   /** A Unix time by the node's clock. */
@@ -68,6 +72,10 @@ export interface RequestCounts {
   readonly counters: readonly CountedRequests[];
 }
 
+/** A node reads the counters of its routers at this interval. */
+export const stepMs = 30_000;
+/** The requests of several sites, or of no known site, have a subject whose name is this prefix and their counter's name. */
+export const requestSubjectPrefix = 'requests to ';
 export const maxListedCounters = 120;
 /** A node publishes its counts at least every ten minutes. */
 const maxAgeMs = 25 * 60_000;
@@ -85,7 +93,7 @@ const alarmField = field.object<Alarm>({
   requests: field.integer(),
   bad: field.integer(),
 });
-const counterField = field.object<Omit<CountedRequests, 'servedSinceMs' | 'servedUntilMs'>>({
+const counterField = field.object<Omit<CountedRequests, AddedField>>({
   name: nameField,
   sites: field.list(nameField, maxListedEntrances),
   unit: field.text(140),
@@ -105,12 +113,13 @@ const counterField = field.object<Omit<CountedRequests, 'servedSinceMs' | 'serve
   ),
 });
 
-const countersField = field.extendedList<CountedRequests, 'servedSinceMs' | 'servedUntilMs'>(
+const countersField = field.extendedList<CountedRequests, AddedField>(
   counterField,
   maxListedCounters,
   {
     servedSinceMs: [field.time, 0],
     servedUntilMs: [field.time, 0],
+    harmUntilMs: [field.time, 0],
   },
 );
 

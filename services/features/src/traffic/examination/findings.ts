@@ -12,6 +12,7 @@ import { serviceNameOf } from '../../platform/machine/unit-names.js';
 import { hasSignOfFault, serviceReportsKind } from '../../records/service-reports.js';
 import { type Culprit, CulpritSearch } from './culprits.js';
 import { describeErrors } from './log-report.js';
+import { withoutHarmlessWaits } from './long-requests.js';
 import {
   describeLongest,
   describeLostServers,
@@ -101,7 +102,8 @@ export function withCulprits(findings: readonly Finding[], view: FinderView, gra
       drafts.set(culprit.subject, { ...draft, evidence: { ...draft.evidence, ...reporter } });
     }
   }
-  return [...findings, ...[...drafts.values()].map((draft) => completeFinding(draft, view))];
+  const culprits = [...drafts.values()].map((draft) => completeFinding(draft, view));
+  return [...findings, ...withoutHarmlessWaits(culprits, view)];
 }
 
 /** Without a symptom, a client's word alone must not raise a finding about another member. */

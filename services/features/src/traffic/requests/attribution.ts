@@ -104,13 +104,13 @@ export class KnownSites {
     return this.#unproven.has(site);
   }
 
-  /**
-   * Whether a router's own failures may belong to a site that a probe already reports, or that must send no message. A
-   * router does not say which site got these failures.
-   */
-  get excusesRouters(): boolean {
-    const count = this.#failing.size + this.#closed.size + this.#unproven.size + this.#leftOut.length;
-    return count > 0 || !this.#surroundings.watchesAllNamespaces;
+  /** The sites that fail, are closed, or have never worked. */
+  get unserved(): ReadonlySet<string> {
+    return new Set([...this.#failing, ...this.#closed, ...this.#unproven]);
+  }
+
+  get leavesSitesOut(): boolean {
+    return this.#leftOut.length > 0 || !this.#surroundings.watchesAllNamespaces;
   }
 
   /** Whether the probe of a site of this counter gets answers, and so must show in the counter. */

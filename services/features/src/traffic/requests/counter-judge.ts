@@ -55,6 +55,7 @@ const windowSteps = 10;
 const recentSteps = 2;
 /** A loss of good answers is measured against these steps, without the steps of the window. */
 const earlierSteps = 40;
+const stepSeconds = stepMs / 1_000;
 const minGoodAnswers = 10;
 const missingAfterMs = 4 * stepMs;
 /** For this time after a failed probe, one step with nothing but good answers may end an outage. */
@@ -85,7 +86,7 @@ export class CounterJudge {
   #rateCount: number;
   #window: readonly Pick<JudgedStep, 'counts' | 'seconds'>[] = [];
   #probeFailedAtMs = Number.NEGATIVE_INFINITY;
-  #end = { atMs: Number.NEGATIVE_INFINITY, isAccepted: false };
+  #end = { atMs: Number.NEGATIVE_INFINITY, isAccepted: false, harmUntilMs: 0 };
 
   constructor(memory?: JudgeMemory) {
     const { failed = noEvidence, left = noEvidence, slow = noEvidence } = memory ?? {};
@@ -132,8 +133,15 @@ export class CounterJudge {
   get alarm(): Alarm | null {
     const sign = signs.find((candidate) => this.#evidence[candidate].isOpen);
     if (sign === undefined) return null;
-    const { sinceMs, run } = this.#evidence[sign];
-    return { sign, isCritical: this.#isCritical, sinceMs, ...run };
+    const { sinceMs, run, harm } = this.#evidence[sign];
+    const { requests, bad } = harm ?? run;
+    return { sign, isCritical: this.#isCritical, sinceMs, requests, bad };
+  }
+
+  /** The end of the last bad step of the open alarm, or else of the latest alarm; 0 if there is none. */
+  get #harmUntilMs(): number {
+    const { alarm } = this;
+    return alarm === null ? this.#end.harmUntilMs : (this.#evidence[alarm.sign].harm?.untilMs ?? 0);
   }
 
   hasJustEnded(nowMs: number): boolean {
@@ -157,16 +165,19 @@ export class CounterJudge {
 
   #evaluate(step: JudgedStep, hadAlarm: boolean): void {
     const { nowMs, isProbeFailing } = step;
+    const harmUntilMs = this.#harmUntilMs;
     // The rule would need minutes to see a recovery on a quiet site, and would outlast the incident of the probe.
     const hasProbeRecovered = !isProbeFailing && nowMs - this.#probeFailedAtMs <= recoveryMs;
     if (isProbeFailing) this.#probeFailedAtMs = nowMs;
+    const wasSlow = this.#evidence.slow.isOpen;
     const isAccepted = signs.map((sign) => this.#evaluateSign(sign, step, hasProbeRecovered)).includes(true);
+    if (!wasSlow && this.#evidence.slow.isOpen) this.#requireLostFastAnswers(nowMs);
     this.#stepCount++;
     const hasPast = this.#stepCount >= learning.steps && this.#evidence.failed.usual.requests >= learning.requests;
     this.#hasLearned ||= isAccepted || (hasPast && !this.#hasDoubt);
     if (this.#isSelfTaught && this.#stepCount * stepMs < provisionalMs) this.#forgetEarlyFault(nowMs);
     this.#isCritical = this.alarm !== null && (this.#isCritical || (step.isClosed !== true && this.#isGrave(step)));
-    if (hadAlarm && this.alarm === null) this.#end = { atMs: nowMs, isAccepted };
+    if (hadAlarm && this.alarm === null) this.#end = { atMs: nowMs, isAccepted, harmUntilMs };
     if (!isProbeFailing) this.#learnRates(step);
   }
 
@@ -188,6 +199,25 @@ export class CounterJudge {
     this.#evidence[sign] = isOver ? withoutRun(before) : withStep(before, tally, usualShare);
     if (!this.#hasLearned && this.#evidence[sign].isOpen) this.#steady[sign] = new SteadyRate();
     return false;
+  }
+
+  /**
+   * Holds back a new alarm about slow answers unless they have taken the place of fast answers. Uploads and long polls come on
+   * top of the fast answers, and become the steady rate of slow answers after 20 minutes.
+   */
+  #requireLostFastAnswers(nowMs: number): void {
+    const evidence = this.#evidence.slow;
+    const { requests, bad } = evidence.run;
+    const steps = 1 + (nowMs - evidence.sinceMs) / stepMs;
+    const expected = this.#goodRate * stepSeconds * steps;
+    const lost = expected - (requests - bad);
+    const areAdded = lost < Math.min(bad, expected) / 2;
+    // Visitors come in bursts, so a loss within two standard deviations of this site's steps may be a pause.
+    if (!areAdded && lost >= 2 * deviationOf(this.#goodRates) * stepSeconds * Math.sqrt(steps)) return;
+    this.#evidence.slow = { ...evidence, isOpen: false };
+    if (!areAdded || steps < earlierSteps) return;
+    this.#evidence.slow = withoutRun(evidence);
+    this.#steady.slow = new SteadyRate((bad / steps) * (86_400_000 / stepMs));
   }
 
   /** Replaces each usual share that the last five minutes show to be the share of a fault. */
@@ -216,6 +246,7 @@ export class CounterJudge {
       meanMs: timed === 0 ? 0 : Math.round(durationMs / timed),
       usual: { failed: usualOf('failed'), left: usualOf('left'), slow: usualOf('slow') },
       alarm: this.alarm,
+      ...((this.alarm !== null || this.hasJustEnded(nowMs)) && { harmUntilMs: this.#harmUntilMs }),
     };
   }
 
@@ -250,7 +281,9 @@ export class CounterJudge {
     // The share is taken of the usual visitors, and a loss within three standard deviations is chance.
     const hasLostVisitors = lost >= Math.max(0.9 * criticalShare * expected, 3 * Math.sqrt(expected), 1);
     const isFailing = this.#evidence.failed.isOpen || this.#evidence.left.isOpen;
-    const hasBadAnswers = recent.failed + recent.left >= Math.max(minGraveAnswers, criticalShare * recent.requests);
+    // Visitors who pause, or whom a balancer sends elsewhere, get no bad answers. Its failing health checks are far fewer.
+    const hasBadAnswers =
+      recent.failed + recent.left >= Math.max(minGraveAnswers, criticalShare * Math.max(recent.requests, expected));
     return isFailing && hasLostVisitors && hasBadAnswers;
   }
 
@@ -282,6 +315,12 @@ function tallyOf(
   const excused = Math.max(counts.failedAgain, Math.floor((counts.rejected - counts.scanned) / 10)) + probes;
   // The rejections of a known scanner must neither excuse the failures of visitors, nor lower their share.
   return { requests: counts.requests - counts.scanned, bad: counts.failed, excused, endMs };
+}
+
+function deviationOf(values: readonly number[]): number {
+  const count = Math.max(1, values.length);
+  const mean = sumOf(values, (value) => value) / count;
+  return Math.sqrt(sumOf(values, (value) => (value - mean) ** 2) / count);
 }
 
 function goodAnswersOf({ requests, failed, rejected, left }: Counts): number {

@@ -1,7 +1,8 @@
 /** What the readers of metrics and of logs hand to the rule. */
 import type { GapReasonName } from '@starling/contract';
 
-export const stepMs = 30_000;
+export { stepMs } from '../../records/request-counts.js';
+
 /** An answer is slow from this duration on, or from the first bucket of a histogram that is at least this long. */
 export const slowFromMs = 1_000;
 
@@ -18,7 +19,10 @@ export interface Counts {
   timed: number;
   slow: number;
   durationMs: number;
-  /** The failed and the abandoned requests of strangers who have had such requests before. Only a log shows clients. */
+  /**
+   * The failed and the abandoned requests that are no news: a log shows that their client has had such requests before, or
+   * the sites that do not serve explain a router's own failures (own-failures.ts).
+   */
   failedAgain: number;
   leftAgain: number;
   /** The rejected requests of clients that a log shows to be scanners. */

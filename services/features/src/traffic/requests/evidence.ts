@@ -18,6 +18,8 @@ export interface EvidenceState {
   /** The answers since the score has left zero, and how many of the bad answers were excused. */
   readonly run: Tally;
   readonly excused: number;
+  /** The run of an open alarm up to its last bad step. The good steps that then prove the recovery are no part of the harm. */
+  readonly harm?: Tally & { readonly untilMs: number };
   /** The answers of about the last day. Alarms and excused answers do not count, so that no stranger can blunt the rule. */
   readonly usual: Tally;
 }
@@ -87,7 +89,9 @@ export function withStep(state: EvidenceState, step: EvidenceStep, usualShare: n
   if (score === 0) return isOpen ? withoutRun(state) : withLearned(state, run, Math.max(excused, run.bad - maxLearned));
   // A usual bad answer lifts the score a little, and must not date the fault.
   const sinceMs = !isOpen && state.score < maxRise / 2 ? step.endMs : state.sinceMs;
-  return { score, isOpen: isOpen || score === limit, sinceMs, run, excused, usual: state.usual };
+  const next = { ...state, score, sinceMs, run, excused };
+  const isHarmful = score === limit || (isOpen && change === maxRise);
+  return isHarmful ? { ...next, isOpen: true, harm: { ...run, untilMs: step.endMs } } : next;
 }
 
 /**

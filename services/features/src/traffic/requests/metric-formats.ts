@@ -77,6 +77,12 @@ function caddyTarget({ handler = '', host, server = '' }: Labels): Counted | nul
   return { ...(host !== undefined && { host }), layer: { server, name, hasAllAnswers } };
 }
 
+/** A listener also counts the answers that Envoy gives by itself. The listeners for administration and readiness have no visitors. */
+function envoyTarget({ envoy_cluster_name: cluster, envoy_http_conn_manager_prefix: listener }: Labels): Counted | null {
+  if (cluster !== undefined) return { backend: cluster };
+  return listener === undefined || /\b(?:admin|agent|stats|ready|health)\b/.test(listener) ? null : { isOfRouter: true };
+}
+
 export const metricFormats: readonly MetricFormat[] = [
   {
     prefix: 'traefik_',
@@ -100,10 +106,10 @@ export const metricFormats: readonly MetricFormat[] = [
   },
   {
     prefix: 'envoy_',
-    roles: { cluster_upstream_rq_xx: 'answers', ...histogram('cluster_upstream_rq_time', 'timed') },
+    roles: { cluster_upstream_rq_xx: 'answers', http_downstream_rq_xx: 'answers', ...histogram('cluster_upstream_rq_time', 'timed') },
     unitMs: 1,
     outcomeOf: ({ envoy_response_code_class: digit }) => httpOutcome(digit),
-    targetOf: ({ envoy_cluster_name: cluster }) => (cluster === undefined ? null : { backend: cluster }),
+    targetOf: envoyTarget,
   },
   {
     prefix: 'istio_',

@@ -9,6 +9,7 @@ import {
 import type { Attribution, KnownSites } from './attribution.js';
 import { CounterJudge } from './counter-judge.js';
 import { addCounts, type Counter, noCounts, stepMs } from './counts.js';
+import { OwnFailures } from './own-failures.js';
 import type { Router } from './router.js';
 import type { SavedCounter } from './saved-counters.js';
 import { nextServedSpan, type ServedSpan, servedSpanAt } from './served-span.js';
@@ -48,6 +49,8 @@ export class OwnCounters {
   isOverfull = false;
   readonly #counters = new Map<string, OwnCounter>();
   readonly #stepsWithoutSites = new Map<string, number>();
+  /** By the name of the router. */
+  readonly #ownFailures = new Map<string, OwnFailures>();
 
   constructor(saved: readonly SavedCounter[]) {
     for (const { key, memory, ...counter } of saved)
@@ -67,7 +70,7 @@ export class OwnCounters {
     const othersOf = (name: string): readonly PlacedCounter[] =>
       (othersByName ??= groupBy(step.others(), (counter) => counter.name)).get(name) ?? [];
     const read = readings.flatMap(({ router, counters, seconds }) =>
-      counters.map((counter) => ({ router, counter, seconds })),
+      this.#withExcusedFailures(router, counters, step.sites).map((counter) => ({ router, counter, seconds })),
     );
     this.isOverfull = false;
     for (const [key, ofKey] of groupBy(read, ({ router, counter }) => `${router.name} ${counter.key}`)) {
@@ -87,7 +90,7 @@ export class OwnCounters {
         seconds,
         nowMs: step.nowMs,
         isProbeFailing: sites.some((site) => step.sites.isFailing(site)),
-        isClosed: isClosed({ ...attribution, sites }, step.sites),
+        isClosed: sites.some((site) => step.sites.isClosed(site)),
         isUnproven: sites.length > 0 && sites.every((site) => step.sites.isUnproven(site)),
         criticalShare: step.criticalShare,
       });
@@ -111,6 +114,16 @@ export class OwnCounters {
         this.#counters.delete(key);
         this.#stepsWithoutSites.delete(key);
       }
+  }
+
+  #withExcusedFailures(router: Router, counters: readonly Counter[], sites: KnownSites): readonly Counter[] {
+    if (!counters.some(({ isOfRouter }) => isOfRouter)) return counters;
+    const ownFailures = this.#ownFailures.get(router.name) ?? new OwnFailures();
+    this.#ownFailures.set(router.name, ownFailures);
+    const failedAgain = ownFailures.step(router, counters, sites);
+    return counters.map((counter) =>
+      counter.isOfRouter === true ? { ...counter, counts: { ...counter.counts, failedAgain } } : counter,
+    );
   }
 
   /** Lists the alarms first, then the alarms that have just ended, and then the busiest counters that have a site. */
@@ -151,10 +164,6 @@ export class OwnCounters {
 function keepsSites(known: OwnCounter, present: Attribution, sites: KnownSites): boolean {
   const isKept = (site: string): boolean => isDormant(site, sites) || sites.lacksCounterTags(site);
   return known.judge.alarm !== null || (present.sites.length === 0 && known.sites.some(isKept));
-}
-
-function isClosed({ sites, isOfRouter }: Attribution, known: KnownSites): boolean {
-  return isOfRouter === true ? known.excusesRouters : sites.some((site) => known.isClosed(site));
 }
 
 function isDormant(site: string, sites: KnownSites): boolean {

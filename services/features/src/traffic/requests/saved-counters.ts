@@ -19,7 +19,7 @@ const evidence = stored.object({
   run: tally,
   excused: stored.number,
   usual: tally,
-});
+}, { harm: stored.object({ requests: stored.number, bad: stored.number, untilMs: stored.time }) });
 
 export const requestsFile: StateDeclaration<readonly SavedCounter[]> = {
   name: 'requests.json',
