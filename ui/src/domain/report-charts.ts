@@ -2,7 +2,7 @@
 import { isRatio, type ReportChart } from '@starling/contract';
 import type { PlotBand, PlotContent, PlotTick } from './chart-content.js';
 
-const labels: Readonly<Record<string, string>> = { failing: 'failing', duration: 'median' };
+const labels: Readonly<Record<string, string>> = { failing: 'failing', requests: 'requests', duration: 'median' };
 
 export function isOfProbes({ metric }: ReportChart): boolean {
   return Object.hasOwn(labels, metric);
@@ -22,7 +22,7 @@ export function plotOf(chart: ReportChart, offsetMs: number, band: PlotBand, tic
     lines: [
       {
         label: isOfProbes(chart) ? (labels[metric] ?? '') : 'highest',
-        colour: metric === 'failing' ? '--failed' : '--line-1',
+        colour: metric === 'failing' || metric === 'requests' ? '--failed' : '--line-1',
         isComparison: false,
         values,
       },

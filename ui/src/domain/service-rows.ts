@@ -8,6 +8,7 @@ import {
   type HostServicesResponse,
   type ListedWorkload,
   printable,
+  type SiteSpan,
 } from '@starling/contract';
 import { kindOf, parseSubject, subjectId } from '@starling/features';
 import { durationText, isCheckOf } from './check-rows.js';
@@ -76,7 +77,7 @@ export function serviceRowsOf(sources: ServiceSources): ServiceRow[] {
   const machineName = (node: string): string => machines.get(node)?.name ?? '';
   const observed = stripSince(sources.observedMs);
   const drafts = new Map<string, Draft>();
-  const checks = sources.checks.map((check) => checkDraft(check, graph, machineName, observed));
+  const checks = sources.checks.map((check) => withTimeline(checkDraft(check, graph, machineName, observed), nowMs));
   const checked = new Set(checks.map(({ id }) => graph.serviceOf(id)));
   const connected = connectedServices(graph);
   // Without a list of its host, a service is still known from its connections or from its fault.
@@ -207,6 +208,25 @@ function checkDraft(
   return isDown ? { ...failing, tone: 'critical', strip: `${strip.slice(0, -1)}2` } : { ...failing, tone: 'warning' };
 }
 
+/** The digit of a minute is the digit of its worst state. */
+const digitsWorstFirst: readonly (readonly [SiteSpan['state'], string])[] = [['down', '2'], ['partly-failing', '3'], ['good', '1'], ['unknown', '0']];
+
+/** A site's timeline decides whether the site works, and gives the bars of the minutes that the timeline covers. */
+function withTimeline(draft: Draft, nowMs: number): Draft {
+  const { timeline = [] } = draft.check ?? {};
+  if (timeline.length === 0 || draft.works === null) return draft;
+  const digits = Array.from(draft.strip, (digit, index) => {
+    const startMs = startOfMinute(index, nowMs);
+    const during = timeline.filter(({ start, end }) => Date.parse(start) < startMs + minuteMs && Date.parse(end) > startMs);
+    return digitsWorstFirst.find(([state]) => during.some((span) => span.state === state))?.[1] ?? digit;
+  });
+  return { ...draft, strip: digits.join(''), works: timeline.at(-1)?.state === 'good' };
+}
+
+function startOfMinute(index: number, nowMs: number): number {
+  return (Math.floor(nowMs / minuteMs) - (stripMinutes - 1 - index)) * minuteMs;
+}
+
 const hostTones: Readonly<Record<string, Severity>> = {
   failed: 'critical',
   restarting: 'warning',
@@ -328,7 +348,7 @@ function stripSince(observedMs: number): string {
 function withIncidents(strip: string, incidents: readonly DatedIncident[], nowMs: number): string {
   if (incidents.length === 0) return strip;
   return Array.from(strip, (digit, index) => {
-    const startMs = (Math.floor(nowMs / minuteMs) - (stripMinutes - 1 - index)) * minuteMs;
+    const startMs = startOfMinute(index, nowMs);
     const during = incidents.filter(
       ({ fromMs, untilMs }) => fromMs < startMs + minuteMs && (untilMs ?? Infinity) > startMs,
     );

@@ -31,7 +31,7 @@ const totals = object({
   availability: {
     type: ['number', 'null'],
     description:
-      'Share of the observed time in which the check was up, from 0 to 1. An unreliable check counts in part',
+      'Share of the observed time in which the check was up, from 0 to 1. An unreliable check and failing requests count in part',
   },
   durationSeconds: { type: ['number', 'null'], description: 'Mean duration of the passing probes' },
   observedSeconds: { type: 'number', description: 'The time in which the check had a verdict' },
@@ -51,6 +51,14 @@ const requests = object({
   },
   time: { type: 'string', format: 'date-time', description: 'End of the five minutes that the figures cover' },
   text: { type: 'string', description: 'Such as `180 requests a minute, 0.2 % fail, 42 ms on average`' },
+});
+
+const span = object({
+  start: { type: 'string', format: 'date-time' },
+  end: { type: 'string', format: 'date-time' },
+  state: { type: 'string', enum: ['good', 'partly-failing', 'down', 'unknown'] },
+  failedRequestsRatio: { type: 'number', description: 'Share of failed or abandoned requests beyond the usual share; 0 without a finding' },
+  slowRequestsRatio: { type: 'number', description: 'Share of slow requests beyond the usual share; 0 without a finding' },
 });
 
 const check = object(
@@ -94,6 +102,11 @@ const check = object(
       ...requests,
       description: 'The real requests, if a router counts them. Absent before release 0.7.0',
     },
+    timeline: {
+      type: 'array',
+      items: span,
+      description: 'What probes, real requests and machines have shown the answering node in the last hour, oldest first. Absent before release 0.8.0',
+    },
     cause: {
       type: 'string',
       description: 'Only for a built-in check: the cause of its findings, such as `cluster-dns`',
@@ -125,7 +138,7 @@ const check = object(
       description: 'Only for an entrance, which is a check that nobody has typed',
     },
   },
-  ['verdict', 'history', 'requests', 'cause', 'entrance'],
+  ['verdict', 'history', 'requests', 'timeline', 'cause', 'entrance'],
 );
 
 const result = object({
@@ -176,6 +189,7 @@ const checksResponse = object(
 );
 
 export type CheckInfo = FromSchema<typeof check>;
+export type SiteSpan = FromSchema<typeof span>;
 export type UnwatchedSiteInfo = FromSchema<typeof unwatchedSite>;
 export type ChecksResponse = FromSchema<typeof checksResponse>;
 

@@ -6,6 +6,7 @@ import type {
   AsOf,
   CheckInfo,
   CheckResult,
+  SiteSpan,
   Finding,
   HistorySeries,
   MetricInfo,
@@ -278,6 +279,8 @@ export interface KnownPast {
   storedSeries?(metric: string): readonly SeriesMetric[];
   /** Returns the results of a check from about the last two hours; nothing for an unknown check. */
   checkResults(name: string): Promise<readonly CheckResult[]>;
+  /** Returns the last hour of a site, by the name of its subject. */
+  siteTimeline?(name: string): readonly SiteSpan[];
 }
 
 /** One measured value of one metric series of this machine. */
@@ -344,6 +347,7 @@ export interface RunningFeature {
   readonly checks?: () => readonly CheckInfo[];
   /** Returns the recent results of one check, without evaluating any check. */
   readonly checkResults?: (name: string) => readonly CheckResult[];
+  readonly siteTimeline?: (name: string) => readonly SiteSpan[];
   /** The handlers for the HTTP API routes that this feature serves. */
   readonly handlers?: Partial<RouteHandlers>;
   /**

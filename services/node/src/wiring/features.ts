@@ -145,6 +145,7 @@ function featureContext(
       incidents: () => view.incidents(findings.incidents()),
       history: (range, only) => view.history(range, only),
       storedSeries: (metric) => running.flatMap(({ storedSeries }) => storedSeries?.(metric) ?? []),
+      siteTimeline: (site) => running.flatMap(({ siteTimeline }) => siteTimeline?.(site) ?? []),
       checkResults: (check) => Promise.resolve(running.flatMap(({ checkResults }) => checkResults?.(check) ?? [])),
     },
     exceptions: findings.exceptions,

@@ -28,7 +28,8 @@ export interface Observation extends NetworkSnapshot {
 export type Verdict =
   | { readonly state: 'inhibited'; readonly byKey: string | undefined }
   | { readonly state: 'unknown' }
-  | ({ readonly state: 'ended' } & Omit<ProblemEnd, 'atMs'>);
+  /** `goodSinceMs` is the Unix time of the first good observation, if the finding has outlasted that observation. */
+  | ({ readonly state: 'ended'; readonly goodSinceMs?: number } & Omit<ProblemEnd, 'atMs'>);
 
 /** Returns a function that says what has become of a finding that the observation lacks. */
 export function verdictsIn(

@@ -1,7 +1,7 @@
 /** Decides what has become of a finding about the real requests of a site. Only good counts resolve such a finding. */
-import { factsOf, type Finding, type NodeStatus } from '@starling/contract';
-import type { NetworkSnapshot } from '../../records/finder-view.js';
-import { type CountedRequests, requestCountsKind } from '../../records/request-counts.js';
+import { factsOf, type Finding, type NodeStatus, startMsOf } from '@starling/contract';
+import type { FinderView } from '../../records/finder-view.js';
+import { type CountedRequests, placedCounters, requestCountsKind } from '../../records/request-counts.js';
 import type { WithdrawalReason } from '../rules/withdrawals.js';
 
 interface Withdrawn {
@@ -10,14 +10,21 @@ interface Withdrawn {
   readonly withdrawal: WithdrawalReason;
 }
 
+interface Resolved {
+  readonly state: 'ended';
+  readonly outcome: 'resolved';
+  readonly goodSinceMs?: number;
+}
+
 /** A node that has just started may not have published its counts again. */
 const startSeconds = 120;
 
-/** Returns undefined for a finding that is resolved, and for other findings. */
+/** Returns undefined for other findings. */
 export function verdictOnRequests(
   vanished: Finding,
-  { nodes, record }: Required<NetworkSnapshot>,
-): { readonly state: 'unknown' } | Withdrawn | undefined {
+  view: FinderView,
+): { readonly state: 'unknown' } | Withdrawn | Resolved | undefined {
+  const { nodes, record } = view;
   const { counted } = factsOf(vanished);
   if (counted === undefined) return undefined;
   const statesAt = ({ id, state }: NodeStatus): CountedRequests['state'][] =>
@@ -29,9 +36,18 @@ export function verdictOnRequests(
   const isCounting = (node: NodeStatus): boolean =>
     statesAt(node).some((state) => state !== 'missing' && state !== 'learning');
   // The router's pod may have moved to another machine.
-  if (routers.every(isCounting) || nodes.some((node) => statesAt(node).includes('usual'))) return undefined;
+  if (routers.every(isCounting) || nodes.some((node) => statesAt(node).includes('usual'))) return resolved(counted, vanished, view);
   const mayReturn = routers.some((node) => node.state !== 'alive' || node.stateSinceSeconds < startSeconds);
   return mayReturn ? { state: 'unknown' } : withdrawn('unmeasured');
+}
+
+/** The harm has ended with the first good counts, and not when further counts had proven the recovery. */
+function resolved(counted: string, vanished: Finding, view: FinderView): Resolved {
+  const endsMs = placedCounters(view).flatMap(({ name, node, harmUntilMs }) =>
+    name === counted && harmUntilMs !== undefined ? view.localTime(node, harmUntilMs) : [],
+  );
+  const goodSinceMs = Math.max(...endsMs);
+  return { state: 'ended', outcome: 'resolved', ...(goodSinceMs > startMsOf(vanished) && { goodSinceMs }) };
 }
 
 function withdrawn(withdrawal: WithdrawalReason): Withdrawn {

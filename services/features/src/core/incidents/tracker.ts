@@ -274,9 +274,9 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
     for (const [i, problem] of hidden.entries()) problem.finding = silenced?.[i] ?? problem.finding;
   }
 
-  #end(problem: Tracked, { state: _, ...end }: Extract<Verdict, { state: 'ended' }>): void {
+  #end(problem: Tracked, { state: _, goodSinceMs = Infinity, ...end }: Extract<Verdict, { state: 'ended' }>): void {
     const { wallMs, monotonicMs } = this.#now;
-    const endMs = problem.goodSinceMs ?? monotonicMs;
+    const endMs = Math.min(problem.goodSinceMs ?? monotonicMs, monotonicMs - (wallMs - goodSinceMs));
     problem.end = { ...end, atMs: wallMs - (monotonicMs - endMs) };
     this.#open.delete(problem.finding.key);
     if (!problem.wasSeen) return;

@@ -22,6 +22,7 @@ export const trailMs = 4 * 60_000;
 const minStepMs = 10_000;
 /** The result of a check stands for at most this long, so that a time without results stays a gap. */
 const maxResultAgeMs = 120_000;
+export const requestsMetric = 'requests';
 export const generalMetrics = ['system.cpu.utilization', 'system.memory.utilization'];
 
 interface Grid {
@@ -34,18 +35,20 @@ export interface ChartSubjects {
   readonly cause: Finding;
   /** The check that shows the harm best. */
   readonly check: string | undefined;
+  /** The finding about real requests, if it shows the harm better than the probes do. */
+  readonly requests?: Finding | undefined;
   readonly startMs: number;
   readonly untilMs: number;
 }
 
 export async function readCharts(
   { past, network }: Pick<FeatureContext, 'past' | 'network'>,
-  { cause, check, startMs, untilMs }: ChartSubjects,
+  { cause, check, requests, startMs, untilMs }: ChartSubjects,
   earlier: readonly ReportChart[],
 ): Promise<ReportChart[]> {
   const grid = gridOf(startMs - leadMs, untilMs);
   const frame = { start: new Date(grid.fromMs).toISOString(), stepSeconds: grid.stepMs / 1_000 };
-  const charts: ReportChart[] = [];
+  const charts: ReportChart[] = requests === undefined ? [] : [{ ...frame, ...requestChartOf(requests, past, grid) }];
   if (check !== undefined) {
     const results = await past.checkResults(check);
     const ofCheck = { ...frame, subject: printable(check) };
@@ -86,6 +89,23 @@ export async function readCharts(
     (old) => old.subject === cause.name && !charts.some((chart) => chart.subject === old.subject),
   );
   return [...merged, ...lost].filter(({ values }) => values.some((value) => value !== null));
+}
+
+function requestChartOf(finding: Finding, past: FeatureContext['past'], grid: Grid): Omit<ReportChart, 'start' | 'stepSeconds'> {
+  const isSlow = finding.cause === 'requests-slow';
+  const periods = (past.siteTimeline?.(parseSubject(finding.about ?? '').name) ?? []).map((span) => ({
+    fromMs: Date.parse(span.start),
+    untilMs: Date.parse(span.end),
+    value: isSlow ? span.slowRequestsRatio : span.failedRequestsRatio,
+  }));
+  return {
+    metric: requestsMetric,
+    title: `${isSlow ? 'Slow' : 'Failed'} requests beyond the usual`,
+    subject: printable(factsOf(finding).check ?? finding.name),
+    name: 'ratio',
+    unit: '1',
+    values: maximaOf(periods, grid),
+  };
 }
 
 /** Returns the metrics that explain a cause. A flag or a forecast of Starling draws no telling line. */
@@ -145,8 +165,10 @@ function withEarlierValues(chart: ReportChart, grid: Grid, earlier: ReportChart 
     value,
   }));
   const lastStep = Math.floor(((periods.at(-1)?.fromMs ?? 0) - grid.fromMs) / grid.stepMs);
-  const values = maximaOf(periods, grid).map((old, i) => {
+  const values = maximaOf(periods, grid).map((kept, i) => {
     const fresh = chart.values[i] ?? null;
+    // A timeline corrects its past, so its fresh values win.
+    const old = chart.metric === requestsMetric && fresh !== null ? null : kept;
     const value = old === null || fresh === null ? (old ?? fresh) : i < lastStep ? old : Math.max(old, fresh);
     return value === null ? null : Number(value.toPrecision(3));
   });

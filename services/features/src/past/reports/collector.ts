@@ -185,9 +185,11 @@ export class EvidenceCollector {
     for (const change of seen.map(eventOfChange))
       if (!changes.some((other) => isSameChange(other, change))) changes.push(change);
     const [harm] = mainHarmOf(incident, chain[0]?.subjects[0]);
+    const shown = (harm ?? cause).finding;
     const subjects = {
       cause: cause.finding,
-      check: factsOf((harm ?? cause).finding).check,
+      check: factsOf(shown).check,
+      requests: factsOf(shown).counted === undefined ? undefined : shown,
       startMs,
       untilMs: Math.min(nowMs, endMs + trailMs),
     };

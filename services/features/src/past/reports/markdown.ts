@@ -196,7 +196,7 @@ function notableValueOf(metric: string, before: number | undefined, during: read
   const highest = Math.max(...during);
   const lowest = Math.min(...during);
   const hasRisen = before !== undefined && highest > notableRise * before;
-  if (metric === 'failing') return highest > 0 ? highest : null;
+  if (metric === 'failing' || metric === 'requests') return highest > 0 ? highest : null;
   if (metric === 'duration') return hasRisen || before === undefined ? highest : null;
   if (generalMetrics.includes(metric)) return hasRisen || highest >= notableUtilization ? highest : null;
   // Any other chart shows the metric of the cause, whose fault may be a fall.

@@ -2,7 +2,10 @@ import { expect, it } from 'vitest';
 import type { FinderView } from '../../core/finder.js';
 import { formatState, parseState } from '../../core/state.js';
 import { Availability, availabilityFile } from './availability.js';
+import { SiteTimelines } from './site-timelines.js';
 import type { CheckVerdict } from './verdicts.js';
+
+const view = { nodes: [] } as unknown as FinderView;
 
 it.each([
   [['a'], 0],
@@ -15,7 +18,7 @@ it.each([
   const verdicts = [{ check: { id: 1, name: 'shop' }, state: 'up', places }] as unknown as CheckVerdict[];
   const wallMs = Date.UTC(2027, 0, 10, 12, 30);
   const availability = new Availability(null);
-  for (const monotonicMs of [0, 1]) availability.update(verdicts, { record }, { monotonicMs, wallMs });
+  availability.fill(verdicts, { record }, { monotonicMs: 0, wallMs });
 
   expect(availability.totalsOf('shop', 'year', wallMs).observedSeconds).toBeCloseTo(filledSeconds);
 });
@@ -23,12 +26,13 @@ it.each([
 it('an outage that is shorter than a step counts to the second', () => {
   const availability = new Availability(null);
   const wallMs = Date.UTC(2027, 0, 10, 12, 30);
+  const timelines = new SiteTimelines(availability);
   for (let second = 0; second <= 16; second++) {
     const state = second === 4 || second === 5 ? 'down' : 'up';
     const verdicts = [
       { check: { id: 1, name: 'shop' }, state, sinceMs: null, places: [], affected: [] },
     ] as unknown as CheckVerdict[];
-    availability.update(verdicts, { record: () => undefined }, { monotonicMs: 1_000 * second, wallMs });
+    timelines.update(verdicts, view, { monotonicMs: 1_000 * second, wallMs });
   }
 
   expect(availability.totalsOf('shop', 'day', wallMs)).toMatchObject({ observedSeconds: 16, upSeconds: 14 });
@@ -41,6 +45,7 @@ it('incidents of 11 min 17 s in 36 minutes are an uptime of 69 %, and count in t
     [570, 900],
     [1_500, 1_847],
   ] as const;
+  const timelines = new SiteTimelines(availability);
   for (let second = 0; second <= 2_160; second++) {
     // The verdict comes 66 s after the first failed probe.
     const [since] = outages.find(([from, to]) => second >= from + 66 && second < to) ?? [];
@@ -49,7 +54,7 @@ it('incidents of 11 min 17 s in 36 minutes are an uptime of 69 %, and count in t
       { ...verdict, check: { id: 1, name: 'shop' }, places: [], affected: [] },
     ] as unknown as CheckVerdict[];
     const now = { monotonicMs: 1_000 * second, wallMs: startMs + 1_000 * second };
-    availability.update(verdicts, { record: () => undefined }, now);
+    timelines.update(verdicts, view, now);
   }
 
   const { upSeconds, observedSeconds } = availability.totalsOf('shop', 'day', startMs + 2_160_000);

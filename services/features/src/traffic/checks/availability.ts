@@ -1,21 +1,18 @@
 /**
  * The availability and the mean duration of each check over the last day, month and year, and in each calendar month.
  *
- * Every node sums up the verdicts that it computes anyway, under the check's name. The figures therefore do not depend
+ * Every node sums up the timeline of each check (timeline.ts), under the check's name. The figures therefore do not depend
  * on which nodes probe, and they outlast an edit of the check. The probers publish their totals once an hour, and a node
  * that has joined later or was away fills its gaps from these totals.
- *
- * An outage counts from its first failed probe, as its incident does. The verdict follows only after further probes, so the
- * time in between is taken back from the time in which the check was up.
  */
 import type { Now } from '@starling/gossip';
 import { maxChecks } from '../../core/policy/limits.js';
 import type { FinderView } from '../../core/finder.js';
 import { type StateDeclaration, stored } from '../../core/state.js';
 import { median } from '../../core/verdicts/attempts.js';
-import type { Verdict } from '../../core/verdicts/verdict.js';
 import { checkTotalsKind, type SpanName, spanNames, type Totals } from './record.js';
-import { type CheckPlace, type CheckVerdict, findEntry, localVerdictOf } from './verdicts.js';
+import type { Period } from './timeline.js';
+import { type CheckVerdict, findEntry } from './verdicts.js';
 
 /** `index` is the slot's start in Unix time, divided by its length. `durationSum` is milliseconds times `upSeconds`. */
 type Slot = [index: number, observedSeconds: number, upSeconds: number, durationSum: number];
@@ -30,14 +27,8 @@ const spans: Readonly<Record<SpanName, { readonly slotSeconds: number; readonly 
   year: { slotSeconds: 14 * 86_400, count: 26 },
 };
 const calendarMonths = 13;
-/** One wrong time of a prober must not take back more than this. */
-const maxTakenBackMs = 3_600_000;
 /** A removed check keeps its history until this many checks have one. */
 const maxHistories = 3 * maxChecks;
-/** A longer time between two verdicts is a pause of this node, about which nothing is known. */
-const maxStepMs = 300_000;
-/** While no check changes its state, the time is counted in steps of at least this length. */
-const minStepMs = 10_000;
 const fillIntervalMs = 60_000;
 const minGapSeconds = 600;
 /** In the first minutes of an hour, the probers' totals may still include a slot that has just left the span. */
@@ -76,19 +67,11 @@ export const availabilityFile: StateDeclaration<Histories, (History & { name: st
   },
 };
 
-/** The time that has counted as up since the last outage. `weight` is the share of the check's time that it stands for. */
-interface UpTime {
-  readonly fromMs: number;
-  readonly toMs: number;
-  readonly weight: number;
-}
-
-/** A check that each node runs for itself has one part for each node. Any other check has a single part. */
-interface Part {
-  readonly key: string;
-  /** The fraction of visitors that the service serves, or null if that is unknown. */
-  readonly upShare: number | null;
-  readonly downSinceMs: number | null;
+/** The failing share of a period as it was counted so far, and as it is now. A share of null is unknown, and is not counted. */
+interface ShareChange {
+  readonly before: number | null;
+  readonly after: number | null;
+  readonly durationMs: number;
 }
 
 export interface MonthTotals extends Totals {
@@ -98,66 +81,32 @@ export interface MonthTotals extends Totals {
 
 export class Availability {
   readonly histories: Histories;
-  #previous: { readonly verdicts: readonly CheckVerdict[]; readonly atMs: number } | null = null;
   #nextFillMs = 0;
-  /** By the key of a part. */
-  #upTimes = new Map<string, UpTime>();
 
   constructor(saved: Histories | null) {
     this.histories = saved ?? new Map<string, History>();
   }
 
-  /** Counts the time since the previous call for the previous verdicts. */
-  update(
-    verdicts: readonly CheckVerdict[],
-    { record }: Pick<FinderView, 'record'>,
-    { monotonicMs, wallMs }: Now,
-  ): void {
-    const previous = this.#previous;
-    const isFillDue = monotonicMs >= this.#nextFillMs && wallMs % 3_600_000 >= publicationMs;
-    const isEarly = previous !== null && !isFillDue && monotonicMs - previous.atMs < minStepMs;
-    if (isEarly && haveSameStates(verdicts, previous.verdicts)) return;
-    this.#previous = { verdicts, atMs: monotonicMs };
-    if (previous === null || monotonicMs - previous.atMs > maxStepMs) return;
-    const observedSeconds = (monotonicMs - previous.atMs) / 1_000;
-    if (isFillDue) this.#nextFillMs = monotonicMs + fillIntervalMs;
-    const upTimes = new Map<string, UpTime>();
-    for (const verdict of previous.verdicts) {
-      const share = this.#countParts(partsOf(verdict), wallMs - 1_000 * observedSeconds, wallMs, upTimes);
-      if (share === null) continue;
-      const durationMs = median(
-        verdict.places.flatMap(({ state, vote }) => (state === 'up' && vote ? vote.durationMs : [])),
-      );
-      const history = this.#historyOf(verdict.check.name);
-      const step = { observedSeconds, upSeconds: share * observedSeconds, durationMs };
-      for (const span of spanNames) addTo(history, span, indexAt(span, wallMs), step);
-      if (isFillDue) this.#fillGaps(verdict, record, wallMs);
+  count(name: string, { fromMs, untilMs }: Period, { before, after, durationMs }: ShareChange): void {
+    if (before === after) return;
+    const history = this.#historyOf(name);
+    const observedShare = Number(after !== null) - Number(before !== null);
+    const upShare = (before ?? 1) - (after ?? 1);
+    // Every slot begins with a full hour, so an hour never belongs to two slots.
+    for (let startMs = fromMs; startMs < untilMs; ) {
+      const endMs = Math.min(untilMs, (Math.floor(startMs / 3_600_000) + 1) * 3_600_000);
+      const seconds = (endMs - startMs) / 1_000;
+      const totals = { observedSeconds: observedShare * seconds, upSeconds: upShare * seconds, durationMs };
+      for (const span of spanNames) addTo(history, span, indexAt(span, startMs), totals);
+      startMs = endMs;
     }
-    this.#upTimes = upTimes;
-    for (const verdict of verdicts) if (verdict.state === 'down') this.#takeBackUpTime(verdict);
   }
 
-  /** Notes the time that counts as up for each part, and returns the check's share of that time, or null if it is unknown. */
-  #countParts(parts: readonly Part[], fromMs: number, toMs: number, upTimes: Map<string, UpTime>): number | null {
-    const shares = parts.flatMap(({ upShare }) => upShare ?? []);
-    for (const { key, upShare } of parts) {
-      const before = this.#upTimes.get(key);
-      if (upShare === null && before !== undefined) upTimes.set(key, before);
-      if (upShare === null || upShare === 0) continue;
-      const continues = before !== undefined && Math.abs(before.toMs - fromMs) < 1_000;
-      upTimes.set(key, { fromMs: continues ? before.fromMs : fromMs, toMs, weight: upShare / shares.length });
-    }
-    return shares.length === 0 ? null : shares.reduce((sum, share) => sum + share) / shares.length;
-  }
-
-  #takeBackUpTime(verdict: CheckVerdict): void {
-    const history = this.histories.get(verdict.check.name);
-    for (const { key, downSinceMs } of partsOf(verdict)) {
-      const upTime = this.#upTimes.get(key);
-      if (history === undefined || upTime === undefined || downSinceMs === null) continue;
-      this.#upTimes.delete(key);
-      takeBack(history, { ...upTime, fromMs: Math.max(upTime.fromMs, downSinceMs, upTime.toMs - maxTakenBackMs) });
-    }
+  /** Fills the time that this node has not observed from the totals of the probers, at most once a minute. */
+  fill(verdicts: readonly CheckVerdict[], { record }: Pick<FinderView, 'record'>, { monotonicMs, wallMs }: Now): void {
+    if (monotonicMs < this.#nextFillMs || wallMs % 3_600_000 < publicationMs) return;
+    this.#nextFillMs = monotonicMs + fillIntervalMs;
+    for (const verdict of verdicts) if (verdict.state !== 'unknown') this.#fillGaps(verdict, record, wallMs);
   }
 
   /** Returns the calendar months in which the check had a verdict, newest first. */
@@ -221,44 +170,6 @@ export class Availability {
   }
 }
 
-function haveSameStates(verdicts: readonly CheckVerdict[], others: readonly CheckVerdict[]): boolean {
-  const isSame = ({ check, state, affected }: CheckVerdict, other: CheckVerdict | undefined): boolean =>
-    other?.check.id === check.id && other.state === state && other.affected.length === affected.length;
-  return verdicts.length === others.length && verdicts.every((verdict, index) => isSame(verdict, others[index]));
-}
-
-function partsOf(verdict: CheckVerdict): Part[] {
-  const { name, isOnEachNode } = verdict.check;
-  const partOf = (key: string, { state, affected, sinceMs }: Verdict<CheckPlace>): Part => {
-    const failing = state === 'unreliable' ? median(affected.map(({ quality }) => quality.unreliable?.share ?? 0)) : 0;
-    if (state === 'down') return { key, upShare: 0, downSinceMs: sinceMs };
-    return { key, upShare: state === 'unknown' ? null : 1 - failing, downSinceMs: null };
-  };
-  return isOnEachNode
-    ? verdict.places.map((place) => partOf(`${place.node.id} ${name}`, localVerdictOf(place)))
-    : [partOf(name, verdict)];
-}
-
-/** Counts a time that has counted as up as down instead. The mean duration stays the same. */
-function takeBack(history: History, { fromMs, toMs, weight }: UpTime): void {
-  const subtract = (slots: readonly Slot[], index: number, seconds: number): void => {
-    const slot = slots.find(([other]) => other === index);
-    if (slot === undefined || slot[2] === 0) return;
-    const upSeconds = Math.max(0, slot[2] - seconds);
-    slot[3] *= upSeconds / slot[2];
-    slot[2] = upSeconds;
-  };
-  const calendar = calendarOf(history);
-  // Every slot begins with a full hour, so an hour never belongs to two slots.
-  for (let startMs = fromMs; startMs < toMs;) {
-    const endMs = Math.min(toMs, (Math.floor(startMs / 3_600_000) + 1) * 3_600_000);
-    const seconds = (weight * (endMs - startMs)) / 1_000;
-    for (const span of spanNames) subtract(history[span], indexAt(span, startMs), seconds);
-    subtract(calendar, monthAt(startMs), seconds);
-    startMs = endMs;
-  }
-}
-
 function monthAt(unixMs: number): number {
   const date = new Date(unixMs);
   return 12 * date.getUTCFullYear() + date.getUTCMonth();
@@ -296,9 +207,11 @@ function addTo(history: History, span: SpanName, index: number, totals: Totals):
 function withTotals(slots: Slot[], index: number, maxSlots: number, totals: Totals): Slot[] {
   const known = slots.find(([other]) => other === index);
   const slot: Slot = known ?? [index, 0, 0, 0];
-  slot[1] += totals.observedSeconds;
-  slot[2] += totals.upSeconds;
-  slot[3] += totals.upSeconds * totals.durationMs;
+  // A correction that takes time back leaves the mean duration as it is.
+  const durationMs = totals.upSeconds < 0 ? slot[3] / (slot[2] || 1) : totals.durationMs;
+  slot[1] = Math.max(0, slot[1] + totals.observedSeconds);
+  slot[2] = Math.max(0, slot[2] + totals.upSeconds);
+  slot[3] = Math.max(0, slot[3] + totals.upSeconds * durationMs);
   if (known !== undefined) return slots;
   // Keep the nearest slots instead of the newest, so that a wrong clock for a short time loses little.
   return [slot, ...slots].sort((a, b) => Math.abs(a[0] - index) - Math.abs(b[0] - index)).slice(0, maxSlots);

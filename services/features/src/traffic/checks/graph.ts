@@ -10,10 +10,11 @@ import { isLost, needsInCluster, needsOfControllerPath } from '../entrances/entr
 import { hostingNodeOf, outsideVerdicts } from './findings.js';
 import { probeHistoryPart } from './probe-history.js';
 import { lastPassesKind } from './record.js';
+import type { SiteTimelines } from './site-timelines.js';
 import { isCutOff, isOutside, uplinkFindings, uplinkSubject } from './uplink.js';
 import { type CheckPlace, type CheckVerdict, findEntry, localVerdictOf } from './verdicts.js';
 
-export function checkGraph(verdictsOf: () => readonly CheckVerdict[], view: FinderView): GraphPart {
+export function checkGraph(verdictsOf: () => readonly CheckVerdict[], view: FinderView, timelines?: SiteTimelines): GraphPart {
   let verdicts: ReadonlyMap<string, CheckVerdict> | undefined;
   const placesByNode = new Map<CheckVerdict, ReadonlyMap<string, CheckPlace>>();
   const hosts = new Map<CheckVerdict, NodeStatus | undefined>();
@@ -73,7 +74,7 @@ export function checkGraph(verdictsOf: () => readonly CheckVerdict[], view: Find
       const place = subject.node === '' ? undefined : placeOf(verdict, subject.node);
       return workedAtMs(verdict.check, place === undefined ? verdict.places : [place], view);
     },
-    ...probeHistoryPart(verdictOf, view),
+    ...probeHistoryPart(verdictOf, view, timelines),
     subjects,
     watchedSubjects: () =>
       [...all().values()].flatMap(({ check: { name, entrance } }) => {

@@ -12,6 +12,8 @@
  *
  * Entrances (entrances/node.ts) are checks that nobody has typed. The nodes that find an entrance are its probers.
  *
+ * The verdicts and the counts of real requests feed one timeline for each check (site-timelines.ts).
+ *
  * Unchanged results are sent along with the node's regular measurements, so passing checks cause no extra messages.
  */
 import { readOneOf, readPath, setting, type ValidSettingValues } from '@starling/runtime';
@@ -25,7 +27,7 @@ import {
   type Reading,
   type SettingTable,
 } from '../../core/feature.js';
-import { type CheckInfo, type ChecksResponse, ProblemError } from '@starling/contract';
+import { type CheckInfo, type ChecksResponse, ProblemError, type SiteSpan } from '@starling/contract';
 import { currentViewOf, type FinderView } from '../../core/finder.js';
 import { checkSettings } from '../../core/policy/check-settings.js';
 import type { EntranceSource } from '../../records/entrances/declaration.js';
@@ -55,6 +57,7 @@ import {
   reportHistory,
   reportTotals,
   reportUnlisted,
+  withTimeline,
 } from './report.js';
 import { entrancesFile } from '../entrances/saved-entrances.js';
 import { noteBlindSpot } from '../../core/blind-spots.js';
@@ -164,10 +167,11 @@ export const checksFeatureWith = <Table extends SettingTable>(
           .map((place) => ({ verdict, place, history: reportHistory(checks.totalsOf(verdict.check.name)) })),
       ),
     );
+    const timelineOf = (name: string): SiteSpan[] => checks.timelines.spansOf(name, context.clock.now().wallMs);
     const listChecks = (): ChecksResponse => {
       const view = currentViewOf(network);
       const reports = checks.verdicts(view).map((verdict) => ({
-        ...reportCheck(verdict, view, checks.memory.isStarting(verdict)),
+        ...withTimeline(reportCheck(verdict, view, checks.memory.isStarting(verdict)), timelineOf(verdict.check.name)),
         history: reportHistory(checks.totalsOf(verdict.check.name)),
       }));
       return { asOf: view.asOf, slotSeconds: slotMs / 1_000, checks: [...reports, ...builtInChecks(view)] };
@@ -184,7 +188,7 @@ export const checksFeatureWith = <Table extends SettingTable>(
         recent.update(checks.verdicts(view), context.clock.now().wallMs);
         return [...checks.findings(view), ...hostFindings(view)];
       },
-      graph: (view) => checkGraph(() => checks.verdicts(view), view),
+      graph: (view) => checkGraph(() => checks.verdicts(view), view, checks.timelines),
       lookForHarm: (testTimeOf) => checks.lookForHarm(testTimeOf),
       onReadings: (readings, isComplete) => checks.update(isComplete, checks.isProbing && isOverloaded(readings)),
       readings: () => secretsReadings(secrets),
@@ -203,6 +207,7 @@ export const checksFeatureWith = <Table extends SettingTable>(
       stop: () => source?.stop(),
       checks: () => listChecks().checks,
       checkResults: (name) => recent.of(name),
+      siteTimeline: timelineOf,
       handlers: {
         tryCheck: trialHandler(context, (check) => context.probes.probe({ ...check, authorities })),
         listChecks: () => {

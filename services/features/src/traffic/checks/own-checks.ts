@@ -40,6 +40,7 @@ import type { Task } from '../../platform/scheduler.js';
 import type { State } from '../../core/state.js';
 import { OwnDelay } from '../../core/verdicts/own-delay.js';
 import type { SavedVotes } from './saved-votes.js';
+import { SiteTimelines } from './site-timelines.js';
 import { SteadyVotes } from './steady-votes.js';
 import { slotMs } from '../../platform/probes/strip.js';
 import { hasSeveralDomains, isCutOff } from './uplink.js';
@@ -79,6 +80,7 @@ const totalsIntervalMs = 3_600_000;
 export class OwnChecks {
   readonly #options: OwnChecksOptions;
   readonly memory = new VerdictMemory();
+  readonly timelines: SiteTimelines;
   readonly #availability: Availability;
   readonly #assigner = new Assigner();
   /** The findings and the graph both ask for the verdicts of one view. */
@@ -110,6 +112,7 @@ export class OwnChecks {
     const saved = options.saved.loaded;
     this.#options = options;
     this.#availability = new Availability(options.savedAvailability.loaded);
+    this.timelines = new SiteTimelines(this.#availability);
     this.#ownDelay = new OwnDelay(options);
     this.#steadyVotes = new SteadyVotes(options);
     const raisedRates = new RaisedRates();
@@ -177,7 +180,9 @@ export class OwnChecks {
     const verdicts = (this.#lastVerdicts = this.verdicts(view));
     const now = this.#options.clock.now();
     this.memory.update(verdicts, now.monotonicMs);
-    this.#availability.update(verdicts.slice(0, maxChecks + maxListedEntrances), view, now);
+    const listed = verdicts.slice(0, maxChecks + maxListedEntrances);
+    this.timelines.update(listed, view, now);
+    this.#availability.fill(listed, view, now);
     if (verdicts.length > 0) this.#trackAvailability();
     this.#testUplink(outsideVerdicts(verdicts, view), now);
     // The findings of all features are complete only after this call.

@@ -1,24 +1,27 @@
-/** Tells other features when the probes of a failing check have passed, and through which routers the probes go. */
+/** Tells other features when a harmed site was last seen to be good, and through which routers its probes go. */
 import { type GraphPart, type PassSeries, type Subject, subjectId } from '../../core/causes/subject.js';
 import type { FinderView } from '../../core/finder.js';
 import { lastPassesKind } from './record.js';
+import type { SiteTimelines } from './site-timelines.js';
 import { type CheckPlace, type CheckVerdict, findEntry } from './verdicts.js';
 
 export function probeHistoryPart(
   verdictOf: (subject: Subject) => CheckVerdict | undefined,
   view: FinderView,
+  timelines: SiteTimelines | undefined,
 ): Pick<GraphPart, 'passesOf' | 'routersOf'> {
   const placesOf = (subject: Subject): readonly CheckPlace[] =>
     (verdictOf(subject)?.places ?? []).filter(({ node }) => subject.node === '' || node.id === subject.node);
   return {
     passesOf: (subject) => {
       const check = verdictOf(subject)?.check;
-      return placesOf(subject).flatMap(({ node, state }): PassSeries | [] => {
+      const ofProbes = placesOf(subject).flatMap(({ node, state }): PassSeries | [] => {
         const pass = check && state === 'down' && findEntry(view.record(lastPassesKind, node.id) ?? [], check);
         if (!pass) return [];
         const { atMs, firstAtMs = atMs, maxPauseMs = Infinity } = pass;
         return { firstMs: view.localTime(node.id, firstAtMs), lastMs: view.localTime(node.id, atMs), maxPauseMs };
       });
+      return timelines?.passesOf(subject.name, ofProbes) ?? ofProbes;
     },
     routersOf: (subject) => {
       const { probers, isOfCluster } = verdictOf(subject)?.check.entrance ?? {};

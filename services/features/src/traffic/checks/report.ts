@@ -1,5 +1,5 @@
 /** Presents the results of service checks to the HTTP API and to Prometheus. */
-import { type CheckInfo, type ChecksResponse, formatCount, printable, zoneOf } from '@starling/contract';
+import { type CheckInfo, type ChecksResponse, formatCount, printable, type SiteSpan, zoneOf } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/runtime/http';
 import type { FinderView } from '../../core/finder.js';
 import { type SpanName, spanNames, type Totals } from './record.js';
@@ -8,7 +8,7 @@ import { isExpiring } from './findings.js';
 import { type AgreedEntrance, agreedEntrances } from '../../records/entrances/agreed.js';
 import { allFormerNamesOf } from '../../records/entrances/former-names.js';
 import { entrancesKind, maxListedEntrances } from '../../records/entrances/record.js';
-import { reportRequests } from '../../records/request-counts.js';
+import { formatShare, reportRequests } from '../../records/request-counts.js';
 import { outcomes } from '../../platform/probes/outcomes.js';
 import { emptyStrip, shiftStrip } from '../../platform/probes/strip.js';
 import { type CheckPlace, type CheckVerdict, localVerdictOf } from './verdicts.js';
@@ -67,6 +67,15 @@ export function reportCheck(verdict: CheckVerdict, view: FinderView, isStarting 
     ...reportRequests(check.name, view),
     ...(check.entrance && { entrance: reportEntrance(check.entrance, view) }),
   };
+}
+
+/** The probes of a site with a broken path pass, so the summary adds what the timeline knows of the site's visitors. */
+export function withTimeline(check: CheckInfo, timeline: SiteSpan[]): CheckInfo {
+  const present = timeline.at(-1);
+  if (present === undefined) return check;
+  if (check.state !== 'up' || present.failedRequestsRatio === 0) return { ...check, timeline };
+  const requests = present.state === 'unknown' ? 'the requests to this and other sites' : 'its requests';
+  return { ...check, timeline, summary: `${check.summary}, but ${formatShare(present.failedRequestsRatio)} of ${requests} fail` };
 }
 
 function reportEntrance(entrance: AgreedEntrance, view: FinderView): NonNullable<CheckInfo['entrance']> {

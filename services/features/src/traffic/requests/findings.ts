@@ -13,15 +13,14 @@ import {
   formatShare,
   type PlacedCounter,
   placedCounters,
+  requestSubjectPrefix,
   signs,
   sumOf,
 } from '../../records/request-counts.js';
-import { passesOfCounter } from './served-span.js';
 
 type Alarmed = PlacedCounter & { readonly alarm: Alarm };
 type Group = readonly [Alarmed, ...Alarmed[]];
 
-const subjectPrefix = 'requests to ';
 const maxFindings = 300;
 
 export function requestFindings(view: FinderView): FindingDraft[] {
@@ -62,7 +61,7 @@ function findingOf(group: Group, view: FinderView): FindingDraft {
     severity: group.some(({ alarm }) => alarm.isCritical) ? 'critical' : 'warning',
     text,
     statement: {
-      subject: `${subjectPrefix}${name}${place}`,
+      subject: `${requestSubjectPrefix}${name}${place}`,
       ...inState({ failed: 'failing', left: 'going unanswered', slow: 'slow' }[first.sign], true),
       ...timeless(detail),
       remark: hasSeveralHosts ? 'the router counts these sites together' : '',
@@ -114,7 +113,7 @@ function sitesOf(group: Group): string[] {
 function subjectOf(group: Group, view: FinderView): SubjectId {
   const [site, other] = sitesOf(group);
   if (site !== undefined && other === undefined) return subjectOfSite(site, group, view);
-  return subjectId('check', '', subjectPrefix + group[0].name);
+  return subjectId('check', '', requestSubjectPrefix + group[0].name);
 }
 
 function subjectOfSite(site: string, group: Group, view: FinderView): SubjectId {
@@ -142,21 +141,13 @@ export function requestGraph(view: FinderView): GraphPart {
     )).has(site);
   return {
     needsOf: ({ type, name }): Need[] => {
-      if (type !== 'check' || !name.startsWith(subjectPrefix)) return [];
-      const group = (groups ??= alarmGroups(view)).get(name.slice(subjectPrefix.length));
+      if (type !== 'check' || !name.startsWith(requestSubjectPrefix)) return [];
+      const group = (groups ??= alarmGroups(view)).get(name.slice(requestSubjectPrefix.length));
       if (group === undefined) return [];
       const ofSites = sitesOf(group).map((site) => subjectOfSite(site, group, view));
       const routers = group.flatMap(({ node, unit }) => (unit === '' ? [] : subjectId('unit', node, unit)));
       return (ofSites.length > 0 ? ofSites : [...new Set(routers)]).map((subject) => ({ subject }));
     },
-    passesOf: ({ type, node, name }) =>
-      type !== 'check'
-        ? []
-        : [...(groups ??= alarmGroups(view)).values()]
-            .filter((group) => subjectOf(group, view) === subjectId(type, node, name))
-            // A failing probe knows the last good state more exactly.
-            .filter((group) => !sitesOf(group).some(isProbeFailing))
-            .flatMap((group) => group.flatMap((counter) => passesOfCounter(counter, view))),
     servedAtMs: ({ type, node, name }) => {
       if (type !== 'check') return undefined;
       const counters = (countersBySite(view).get(name) ?? []).filter((one) => node === '' || one.node === node);

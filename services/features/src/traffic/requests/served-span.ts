@@ -1,10 +1,8 @@
 /**
  * Remembers the latest time in which the visitors of a counter got their usual answers. The probe of a site with one broken
- * path never fails, so only this time tells which release worked (past/changes/good-probes.ts).
+ * path never fails, so only this time tells which release worked (checks/counted-harm.ts).
  */
-import type { PassSeries } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/finder.js';
-import type { CountedRequests, PlacedCounter } from '../../records/request-counts.js';
+import type { CountedRequests } from '../../records/request-counts.js';
 import { stepMs } from './counts.js';
 
 export type ServedSpan = Pick<CountedRequests, 'servedSinceMs' | 'servedUntilMs'>;
@@ -29,19 +27,4 @@ export function nextServedSpan(
 /** Returns the span of a counter that was in the state `usual` at a Unix time. The time 0 gives no span. */
 export function servedSpanAt(atMs: number): ServedSpan {
   return { servedSinceMs: Math.max(0, atMs - coveredMs), servedUntilMs: atMs };
-}
-
-/** The first bad answers raise no doubt yet, so the series ends before the step with which the alarm begins. */
-export function passesOfCounter(counter: PlacedCounter, { localTime }: FinderView): PassSeries[] {
-  const { node, alarm, servedSinceMs = 0, servedUntilMs = 0 } = counter;
-  const lastMs = Math.min(servedUntilMs, (alarm?.sinceMs ?? 0) - stepMs);
-  if (servedSinceMs === 0 || lastMs <= servedSinceMs) return [];
-  return [
-    {
-      firstMs: localTime(node, servedSinceMs),
-      lastMs: localTime(node, lastMs),
-      maxPauseMs: coveredMs,
-      isOfRequests: true,
-    },
-  ];
 }

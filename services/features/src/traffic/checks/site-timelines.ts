@@ -1,0 +1,132 @@
+/**
+ * Feeds the timeline of each site (timeline.ts) from the verdict on its probes, which includes the presence of its machines,
+ * and from the counts of its real requests. The uptime, the bars, the charts of an incident and the way back read the result.
+ *
+ * A counter that stands for several sites, or for no known site, also has a timeline under its own name.
+ */
+import { groupBy, type SiteSpan } from '@starling/contract';
+import type { Now } from '@starling/gossip';
+import type { PassSeries } from '../../core/causes/subject.js';
+import type { FinderView } from '../../core/finder.js';
+import { median } from '../../core/verdicts/attempts.js';
+import type { Verdict } from '../../core/verdicts/verdict.js';
+import { derived } from '../../records/derived.js';
+import { alarmsIn, type PlacedCounter, placedCounters, requestSubjectPrefix, sumOf } from '../../records/request-counts.js';
+import type { Availability } from './availability.js';
+import { CountedHarm } from './counted-harm.js';
+import { type Evidence, Timeline } from './timeline.js';
+import { type CheckPlace, type CheckVerdict, localVerdictOf } from './verdicts.js';
+
+type View = Pick<FinderView, 'nodes' | 'record' | 'localTime'>;
+
+/** A longer time between two verdicts is a pause of this node, about which nothing is known. */
+const maxStepMs = 300_000;
+/** While no evidence changes, the time is counted in steps of at least this length. */
+const minStepMs = 10_000;
+const maxCounterTimelines = 300;
+const noCounters: readonly PlacedCounter[] = [];
+
+const countersByTimeline = derived((view: View): ReadonlyMap<string, readonly PlacedCounter[]> => {
+  const entries = placedCounters(view).flatMap((counter) => {
+    const { sites, name } = counter;
+    return (sites.length === 1 ? sites : [...sites, requestSubjectPrefix + name]).map((site) => ({ site, counter }));
+  });
+  const groups = groupBy(entries, ({ site }) => site);
+  return new Map([...groups].map(([site, group]) => [site, group.map(({ counter }) => counter)]));
+});
+
+export class SiteTimelines {
+  readonly #availability: Availability;
+  #sites = new Map<string, Site>();
+  #previous: { readonly verdicts: readonly CheckVerdict[]; readonly alarms: string; readonly atMs: number } | undefined;
+
+  constructor(availability: Availability) {
+    this.#availability = availability;
+  }
+
+  /** Counts the time since the previous call for the previous evidence, and then applies the present evidence. */
+  update(verdicts: readonly CheckVerdict[], view: View, { monotonicMs, wallMs }: Now): void {
+    const previous = this.#previous;
+    const alarms = describeAlarms(view);
+    const elapsedMs = monotonicMs - (previous?.atMs ?? monotonicMs);
+    if (previous?.alarms === alarms && elapsedMs < minStepMs && haveSameStates(verdicts, previous.verdicts)) return;
+    this.#previous = { verdicts, alarms, atMs: monotonicMs };
+    const known = this.#sites;
+    const period = { fromMs: wallMs - elapsedMs, untilMs: wallMs };
+    if (elapsedMs > 0 && elapsedMs <= maxStepMs) for (const site of known.values()) site.timeline.append(period, site.present);
+    const counters = countersByTimeline(view);
+    const verdictsByName = new Map(verdicts.map((verdict) => [verdict.check.name, verdict]));
+    const ofCounters = [...counters.keys()].filter((name) => name.startsWith(requestSubjectPrefix));
+    this.#sites = new Map();
+    for (const name of [...verdictsByName.keys(), ...ofCounters.slice(0, maxCounterTimelines)]) {
+      const verdict = verdictsByName.get(name);
+      const site = known.get(name) ?? new Site(name, verdict && this.#availability);
+      this.#sites.set(name, site);
+      // A counter without a site is published only from its alarm on, and the alarm describes the minutes before.
+      if (verdict === undefined && !known.has(name)) site.timeline.append({ fromMs: wallMs - maxStepMs, untilMs: wallMs }, site.present);
+      if (verdict !== undefined) site.applyVerdict(verdict, wallMs);
+      site.counted.apply(counters.get(name) ?? noCounters, view, wallMs);
+    }
+  }
+
+  spansOf(name: string, nowMs: number): SiteSpan[] {
+    const site = this.#sites.get(name);
+    return site?.timeline.describe(site.present, nowMs) ?? [];
+  }
+
+  /** Returns when a site was seen to be good before its present harm. @param ofProbes the passes of its failing probes */
+  passesOf(name: string, ofProbes: readonly PassSeries[]): readonly PassSeries[] {
+    return this.#sites.get(name)?.counted.passesBeforeHarm(ofProbes) ?? ofProbes;
+  }
+}
+
+class Site {
+  readonly timeline: Timeline;
+  readonly counted: CountedHarm;
+  #probedShare: number | null = null;
+  #downCount = 0;
+  /** The duration of the latest passing probes. */
+  #durationMs = 0;
+
+  constructor(name: string, availability: Availability | undefined) {
+    this.timeline = new Timeline((period, before, after) =>
+      availability?.count(name, period, { before, after, durationMs: this.#durationMs }),
+    );
+    this.counted = new CountedHarm(this.timeline);
+  }
+
+  get present(): Evidence {
+    return { probedShare: this.#probedShare, harms: this.counted.present };
+  }
+
+  /** An outage counts from its first failed probe. A check that each node runs for itself has an equal part for each node. */
+  applyVerdict(verdict: CheckVerdict, nowMs: number): void {
+    const { check, places } = verdict;
+    const parts = (check.isOnEachNode ? places.map(localVerdictOf) : [verdict]).filter(({ state }) => state !== 'unknown');
+    this.#probedShare = parts.length === 0 ? null : sumOf(parts, failingShareOf) / parts.length;
+    const durationsMs = places.flatMap(({ state, vote }) => (state === 'up' && vote ? vote.durationMs : []));
+    if (durationsMs.length > 0) this.#durationMs = median(durationsMs);
+    const startsMs = parts.flatMap(({ state, sinceMs }) => (state === 'down' ? (sinceMs ?? nowMs) : [])).sort((a, b) => a - b);
+    for (const [index, fromMs] of [...startsMs.entries()].slice(this.#downCount))
+      this.timeline.correct({ fromMs, untilMs: nowMs }, ({ probedShare }) => ({
+        probedShare: Math.max(probedShare ?? 0, (index + 1) / parts.length),
+      }));
+    this.#downCount = startsMs.length;
+  }
+}
+
+function failingShareOf({ state, affected }: Verdict<CheckPlace>): number {
+  if (state === 'unreliable') return median(affected.map(({ quality }) => quality.unreliable?.share ?? 0));
+  return Number(state === 'down');
+}
+
+/** Returns a text that changes when an alarm begins or ends. */
+const describeAlarms = derived((view: View): string =>
+  placedCounters(view, alarmsIn).map(({ name }) => name).join(),
+);
+
+function haveSameStates(verdicts: readonly CheckVerdict[], others: readonly CheckVerdict[]): boolean {
+  const isSame = ({ check, state, affected }: CheckVerdict, other: CheckVerdict | undefined): boolean =>
+    other?.check.id === check.id && other.state === state && other.affected.length === affected.length;
+  return verdicts.length === others.length && verdicts.every((verdict, index) => isSame(verdict, others[index]));
+}
