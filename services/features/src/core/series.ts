@@ -65,3 +65,11 @@ export interface MeasurementGaps {
 }
 
 export const noGaps: MeasurementGaps = { unknown: [], cutMetrics: new Set(), interruptedSources: new Set() };
+
+/**
+ * Returns the values by which a filter finds a label. A series that counts several sites together lists them in the label
+ * `sites`, and each of these sites finds the series too. The series exists only once, so no sum counts its requests twice.
+ */
+export function selectingValuesOf(labels: SeriesMetric['attributes'], label: string, value: string): string[] {
+  return label === 'site' ? [value, ...(labels['sites']?.split(',') ?? [])] : [value];
+}

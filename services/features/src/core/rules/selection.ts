@@ -1,5 +1,6 @@
 /** Selects the series that a rule evaluates. */
 import type { MetricDefinition } from '@starling/gossip';
+import { selectingValuesOf } from '../series.js';
 import type { AttributeFilter, Rule } from './rules.js';
 
 type Attributes = MetricDefinition['attributes'];
@@ -38,7 +39,7 @@ export function fits(filter: AttributeFilter, attributes: Attributes): boolean {
     const isFolder = key.endsWith('mountpoint');
     return patterns.some(
       (pattern) =>
-        fitsPattern(pattern, value) || (isFolder && fitsPattern(pattern, `${value}/`) && pattern.endsWith('/')),
+        selectingValuesOf(attributes, key, value).some((own) => fitsPattern(pattern, own)) || (isFolder && fitsPattern(pattern, `${value}/`) && pattern.endsWith('/')),
     );
   });
 }

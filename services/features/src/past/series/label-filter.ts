@@ -1,5 +1,6 @@
 /** Selects series by their labels, as in `service=shop/*,state="a,b"`. The braces of a metric's id have the same form. */
 import type { LabelCondition } from '@starling/contract';
+import { selectingValuesOf } from '../../core/series.js';
 
 export { type LabelCondition, readFilter, splitMetricId } from '@starling/contract';
 
@@ -13,7 +14,7 @@ export function valueOfLabel(labels: Labels, label: string): string {
 /** Returns true if each label of the filter meets at least one of its conditions. */
 export function matchesFilter(labels: Labels, filter: readonly LabelCondition[]): boolean {
   const met = filter.filter(({ label, value, isPrefix }) =>
-    isPrefix ? valueOfLabel(labels, label).startsWith(value) : valueOfLabel(labels, label) === value,
+    selectingValuesOf(labels, label, valueOfLabel(labels, label)).some((own) => isPrefix ? own.startsWith(value) : own === value),
   );
   return filter.every(({ label }) => met.some((condition) => condition.label === label));
 }

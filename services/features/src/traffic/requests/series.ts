@@ -8,6 +8,9 @@ import type { OwnCounter } from './own-counters.js';
 
 const unknownMs = 3 * 60_000;
 
+/** The name and the labels of a series have at most 400 bytes. */
+const maxSitesLength = 200;
+
 const measures = [
   { count: 'requests', name: 'requests', help: 'Requests to a site that the routers of this machine have counted' },
   { count: 'failed', name: 'failed_requests', help: 'Requests to a site that got a status from 500 on' },
@@ -26,6 +29,13 @@ function bySite(counters: readonly OwnCounter[], { count }: Measure): [string, r
     isOfRouter === true ? count === 'failed' : count !== 'slow' || slowAfterMs > 0,
   );
   return [...groupBy(knowing, ({ name }) => name)];
+}
+
+/** Returns the label `sites` (core/series.ts), or an empty text unless the counters have several sites. */
+function sharingSitesOf(counters: readonly OwnCounter[]): string {
+  const sites = [...new Set(counters.flatMap((counter) => counter.sites))].sort();
+  const list = sites.length > 1 ? sites.join() : '';
+  return list.length <= maxSitesLength ? list : list.slice(0, list.lastIndexOf(',', maxSitesLength));
 }
 
 export function addRequestMetrics(registry: Registry, counters: () => readonly OwnCounter[]): void {
@@ -58,10 +68,11 @@ export class RequestSeries {
     this.#metrics = new Map();
     this.readings = measures.flatMap((measure) =>
       bySite(recent, measure).map(([site, own]) => {
-        const key = `${measure.name} ${site}`;
+        const sites = sharingSitesOf(own);
+        const key = `${measure.name} ${site} ${sites}`;
         const metric = known.get(key) ?? {
           name: `starling.site.${measure.name}`,
-          attributes: { site },
+          attributes: { site, ...(sites !== '' && { sites }) },
           unit: '{request}/s',
           type: 'gauge',
         };
