@@ -1,6 +1,6 @@
 /**
- * Reports a CronJob that used to succeed, and has no success although two runs were due and have had their time. A run has had
- * its time when it has ended, when its pod cannot start, or after some hours.
+ * Reports a CronJob that used to succeed, and whose next two runs have had their time without a success. The runs have had
+ * their time when they have ended, when their pod cannot start, or after some hours.
  */
 import type { ClusterCronJob } from '../../platform/kubernetes/cluster.js';
 import type { Obstacle, WorkloadPod } from '../../platform/kubernetes/pods.js';
@@ -23,16 +23,18 @@ export function findBlockedPods(pods: readonly WorkloadPod[], nowMs: number): Wo
   );
 }
 
-export class CronJobReporter {
-  /** The running Jobs of each CronJob. Each Job has the latest scheduled time of the round that first saw the Job. */
-  #activeJobs = new Map<string, ReadonlyMap<string, number>>();
-  /** Since when this node has seen each CronJob run without a success, although its second run was due. */
-  #lateSinceMs = new Map<string, number>();
+/** What this node has seen of a CronJob since its last success. The times are Unix times. */
+interface Wait {
+  /** The scheduled times of the first two runs. */
+  readonly runsMs: readonly number[];
+  /** Since when a run has been active although the second run was due. A resumed CronJob starts a run that was due long ago. */
+  readonly lateSinceMs: number | undefined;
+}
 
-  /**
-   * The status names no failed run, so the report about a first failed run is the memory of the watchers. That report
-   * becomes overdue when a later run has failed too.
-   */
+export class CronJobReporter {
+  #waits = new Map<string, Wait>();
+
+  /** The status names no failed run, so a report about a first failed run, which is not overdue, is the watchers' memory. */
   report(
     cronJobs: readonly ClusterCronJob[],
     earlier: readonly WorkloadReport[],
@@ -40,70 +42,43 @@ export class CronJobReporter {
     blockedPods: readonly WorkloadPod[] = [],
   ): WorkloadReport[] {
     const known = new Map(earlier.flatMap((report) => (report.state === 'run-failed' ? [[report.name, report]] : [])));
-    const endedRuns = this.#followRuns(cronJobs);
-    const hanging = this.#findHanging(cronJobs, known, nowMs);
-    const reports = cronJobs.flatMap(({ name, succeededAtMs, isSuspended, activeJobs }) => {
+    const previous = this.#waits;
+    this.#waits = new Map();
+    const reports = cronJobs.flatMap((cronJob) => {
+      const { name, succeededAtMs, isSuspended, activeJobs } = cronJob;
       if (succeededAtMs === null || isSuspended) return [];
-      const hang = hanging.get(name);
-      if (hang !== undefined) return hang;
-      const first = known.get(name);
-      const endedRunAtMs = endedRuns.get(name) ?? 0;
-      const blocked = blockedPods.find(
+      const report = known.get(name);
+      if (report?.isOverdue === true && report.sinceMs > succeededAtMs) return report;
+      const wait = nextWait(cronJob, previous.get(name), report?.sinceMs, nowMs);
+      this.#waits.set(name, wait);
+      const endedRuns = wait.runsMs.filter((runMs) => activeJobs.every((job) => dueAtMsOf(job) > runMs));
+      const isBlocked = blockedPods.some(
         (pod) => pod.createdAtMs > succeededAtMs && activeJobs.some((job) => isPodOfJob(pod, name, job)),
       );
-      if (first !== undefined && first.sinceMs > succeededAtMs)
-        return {
-          ...first,
-          isOverdue: first.isOverdue || endedRunAtMs > first.sinceMs || blocked !== undefined,
-          reason: '',
-        };
-      if (blocked !== undefined) return { ...fact(name, 'run-failed', '', blocked.createdAtMs), isOverdue: true };
-      return endedRunAtMs > succeededAtMs ? fact(name, 'run-failed', '', endedRunAtMs) : [];
+      const hangs = nowMs - (wait.lateSinceMs ?? nowMs) >= maxLateMs;
+      const isOverdue = endedRuns.length === 2 || isBlocked || hangs;
+      if (!isOverdue && endedRuns.length === 0) return [];
+      return { ...fact(name, 'run-failed', hangs ? unendingRun : '', wait.runsMs[0] ?? nowMs), isOverdue };
     });
     return reports
       .sort((a, b) => Number(b.isOverdue) - Number(a.isOverdue) || (a.name < b.name ? -1 : 1))
       .slice(0, maxReportedCronJobs);
   }
+}
 
-  /** The time counts from this node's own observation, because a resumed CronJob at once starts a run that was due long ago. */
-  #findHanging(
-    cronJobs: readonly ClusterCronJob[],
-    known: ReadonlyMap<string, WorkloadReport>,
-    nowMs: number,
-  ): ReadonlyMap<string, WorkloadReport> {
-    const previous = this.#lateSinceMs;
-    const reports = new Map<string, WorkloadReport>();
-    this.#lateSinceMs = new Map();
-    for (const { name, secondDueAtMs = Number.POSITIVE_INFINITY, activeJobs, isSuspended } of cronJobs) {
-      if (isSuspended || activeJobs.length === 0 || nowMs < secondDueAtMs) continue;
-      const lateSinceMs = previous.get(name) ?? nowMs;
-      this.#lateSinceMs.set(name, lateSinceMs);
-      const report = known.get(name);
-      const isKnown = report?.reason.startsWith(unendingRun) === true;
-      // The report about runs that end with a failure keeps its words.
-      if (isKnown || (nowMs - lateSinceMs >= maxLateMs && report?.isOverdue !== true))
-        reports.set(name, { ...fact(name, 'run-failed', unendingRun, secondDueAtMs), isOverdue: true });
-    }
-    return reports;
-  }
+function nextWait(cronJob: ClusterCronJob, wait: Wait | undefined, reportedRunMs: number | undefined, nowMs: number): Wait {
+  const { scheduledAtMs, succeededAtMs, activeJobs, secondDueAtMs = Number.POSITIVE_INFINITY } = cronJob;
+  const seenMs = new Set([reportedRunMs ?? 0, ...(wait?.runsMs ?? []), scheduledAtMs]);
+  const isLate = activeJobs.length > 0 && nowMs >= secondDueAtMs;
+  return {
+    runsMs: [...seenMs].filter((runMs) => runMs > (succeededAtMs ?? 0)).sort((a, b) => a - b).slice(0, 2),
+    lateSinceMs: isLate ? (wait?.lateSinceMs ?? nowMs) : undefined,
+  };
+}
 
-  /**
-   * Returns for each CronJob when its latest ended run was due. While runs overlap, a run has ended if its Job has left the
-   * list since the previous round.
-   */
-  #followRuns(cronJobs: readonly ClusterCronJob[]): ReadonlyMap<string, number> {
-    const previous = this.#activeJobs;
-    const endedRuns = new Map<string, number>();
-    this.#activeJobs = new Map();
-    for (const { name, scheduledAtMs, activeJobs } of cronJobs) {
-      const before = previous.get(name) ?? new Map<string, number>();
-      const active = new Map(activeJobs.map((job) => [job, before.get(job) ?? scheduledAtMs]));
-      const endedAtMs = [...before].flatMap(([job, dueAtMs]) => (active.has(job) ? [] : dueAtMs));
-      endedRuns.set(name, active.size === 0 ? scheduledAtMs : Math.max(0, ...endedAtMs));
-      if (active.size > 0) this.#activeJobs.set(name, active);
-    }
-    return endedRuns;
-  }
+/** The name of a Job ends with its scheduled time, in minutes since 1970. */
+function dueAtMsOf(job: string): number {
+  return 60_000 * Number(job.slice(job.lastIndexOf('-') + 1));
 }
 
 /** Kubernetes names a pod by the first 58 characters of its Job's name with a hyphen, and a random suffix. */

@@ -203,7 +203,7 @@ function isCronJobReported(runs: string, runSeconds: number): boolean {
   let succeededAtMs: number | null = null;
   for (let now = 60; now < 60 * (runs.length + 1); now += 10) {
     if (jobs.some(({ run, end }) => run === '+' && end === now)) succeededAtMs = 1_000 * now;
-    const activeJobs = jobs.flatMap(({ start, end }) => (start <= now && now < end ? `b-${start}` : []));
+    const activeJobs = jobs.flatMap(({ start, end }) => (start <= now && now < end ? `b-${start / 60}` : []));
     const scheduledAtMs = 60_000 * Math.floor(now / 60);
     reports = reporter.report(
       [{ name: 'a/b', scheduledAtMs, succeededAtMs, activeJobs, isSuspended: false }],
