@@ -209,7 +209,12 @@ function checkDraft(
 }
 
 /** The digit of a minute is the digit of its worst state. */
-const digitsWorstFirst: readonly (readonly [SiteSpan['state'], string])[] = [['down', '2'], ['partly-failing', '3'], ['good', '1'], ['unknown', '0']];
+const digitsWorstFirst: readonly (readonly [SiteSpan['state'], string])[] = [
+  ['down', '2'],
+  ['partly-failing', '3'],
+  ['good', '1'],
+  ['unknown', '0'],
+];
 
 /** A site's timeline decides whether the site works, and gives the bars of the minutes that the timeline covers. */
 function withTimeline(draft: Draft, nowMs: number): Draft {
@@ -217,7 +222,9 @@ function withTimeline(draft: Draft, nowMs: number): Draft {
   if (timeline.length === 0 || draft.works === null) return draft;
   const digits = Array.from(draft.strip, (digit, index) => {
     const startMs = startOfMinute(index, nowMs);
-    const during = timeline.filter(({ start, end }) => Date.parse(start) < startMs + minuteMs && Date.parse(end) > startMs);
+    const during = timeline.filter(
+      ({ start, end }) => Date.parse(start) < startMs + minuteMs && Date.parse(end) > startMs,
+    );
     return digitsWorstFirst.find(([state]) => during.some((span) => span.state === state))?.[1] ?? digit;
   });
   return { ...draft, strip: digits.join(''), works: timeline.at(-1)?.state === 'good' };

@@ -57,8 +57,14 @@ const span = object({
   start: { type: 'string', format: 'date-time' },
   end: { type: 'string', format: 'date-time' },
   state: { type: 'string', enum: ['good', 'partly-failing', 'down', 'unknown'] },
-  failedRequestsRatio: { type: 'number', description: 'Share of failed or abandoned requests beyond the usual share; 0 without a finding' },
-  slowRequestsRatio: { type: 'number', description: 'Share of slow requests beyond the usual share; 0 without a finding' },
+  failedRequestsRatio: {
+    type: 'number',
+    description: 'Share of failed or abandoned requests beyond the usual share; 0 without a finding',
+  },
+  slowRequestsRatio: {
+    type: 'number',
+    description: 'Share of slow requests beyond the usual share; 0 without a finding',
+  },
 });
 
 const check = object(
@@ -105,7 +111,8 @@ const check = object(
     timeline: {
       type: 'array',
       items: span,
-      description: 'What probes, real requests and machines have shown the answering node in the last hour, oldest first. Absent before release 0.8.0',
+      description:
+        'What probes, real requests and machines have shown the answering node in the last hour, oldest first. Absent before release 0.8.0',
     },
     cause: {
       type: 'string',

@@ -113,15 +113,11 @@ const counterField = field.object<Omit<CountedRequests, AddedField>>({
   ),
 });
 
-const countersField = field.extendedList<CountedRequests, AddedField>(
-  counterField,
-  maxListedCounters,
-  {
-    servedSinceMs: [field.time, 0],
-    servedUntilMs: [field.time, 0],
-    harmUntilMs: [field.time, 0],
-  },
-);
+const countersField = field.extendedList<CountedRequests, AddedField>(counterField, maxListedCounters, {
+  servedSinceMs: [field.time, 0],
+  servedUntilMs: [field.time, 0],
+  harmUntilMs: [field.time, 0],
+});
 
 export const requestCountsKind: RecordKind<RequestCounts> = {
   name: 'request-counts',

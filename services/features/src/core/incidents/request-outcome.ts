@@ -36,7 +36,8 @@ export function verdictOnRequests(
   const isCounting = (node: NodeStatus): boolean =>
     statesAt(node).some((state) => state !== 'missing' && state !== 'learning');
   // The router's pod may have moved to another machine.
-  if (routers.every(isCounting) || nodes.some((node) => statesAt(node).includes('usual'))) return resolved(counted, vanished, view);
+  if (routers.every(isCounting) || nodes.some((node) => statesAt(node).includes('usual')))
+    return resolved(counted, vanished, view);
   const mayReturn = routers.some((node) => node.state !== 'alive' || node.stateSinceSeconds < startSeconds);
   return mayReturn ? { state: 'unknown' } : withdrawn('unmeasured');
 }

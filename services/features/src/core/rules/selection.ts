@@ -39,7 +39,8 @@ export function fits(filter: AttributeFilter, attributes: Attributes): boolean {
     const isFolder = key.endsWith('mountpoint');
     return patterns.some(
       (pattern) =>
-        selectingValuesOf(attributes, key, value).some((own) => fitsPattern(pattern, own)) || (isFolder && fitsPattern(pattern, `${value}/`) && pattern.endsWith('/')),
+        selectingValuesOf(attributes, key, value).some((own) => fitsPattern(pattern, own)) ||
+        (isFolder && fitsPattern(pattern, `${value}/`) && pattern.endsWith('/')),
     );
   });
 }

@@ -66,12 +66,20 @@ export class CronJobReporter {
   }
 }
 
-function nextWait(cronJob: ClusterCronJob, wait: Wait | undefined, reportedRunMs: number | undefined, nowMs: number): Wait {
+function nextWait(
+  cronJob: ClusterCronJob,
+  wait: Wait | undefined,
+  reportedRunMs: number | undefined,
+  nowMs: number,
+): Wait {
   const { scheduledAtMs, succeededAtMs, activeJobs, secondDueAtMs = Number.POSITIVE_INFINITY } = cronJob;
   const seenMs = new Set([reportedRunMs ?? 0, ...(wait?.runsMs ?? []), scheduledAtMs]);
   const isLate = activeJobs.length > 0 && nowMs >= secondDueAtMs;
   return {
-    runsMs: [...seenMs].filter((runMs) => runMs > (succeededAtMs ?? 0)).sort((a, b) => a - b).slice(0, 2),
+    runsMs: [...seenMs]
+      .filter((runMs) => runMs > (succeededAtMs ?? 0))
+      .sort((a, b) => a - b)
+      .slice(0, 2),
     lateSinceMs: isLate ? (wait?.lateSinceMs ?? nowMs) : undefined,
   };
 }

@@ -91,7 +91,11 @@ export async function readCharts(
   return [...merged, ...lost].filter(({ values }) => values.some((value) => value !== null));
 }
 
-function requestChartOf(finding: Finding, past: FeatureContext['past'], grid: Grid): Omit<ReportChart, 'start' | 'stepSeconds'> {
+function requestChartOf(
+  finding: Finding,
+  past: FeatureContext['past'],
+  grid: Grid,
+): Omit<ReportChart, 'start' | 'stepSeconds'> {
   const isSlow = finding.cause === 'requests-slow';
   const periods = (past.siteTimeline?.(parseSubject(finding.about ?? '').name) ?? []).map((span) => ({
     fromMs: Date.parse(span.start),

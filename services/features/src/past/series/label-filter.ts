@@ -14,7 +14,9 @@ export function valueOfLabel(labels: Labels, label: string): string {
 /** Returns true if each label of the filter meets at least one of its conditions. */
 export function matchesFilter(labels: Labels, filter: readonly LabelCondition[]): boolean {
   const met = filter.filter(({ label, value, isPrefix }) =>
-    selectingValuesOf(labels, label, valueOfLabel(labels, label)).some((own) => isPrefix ? own.startsWith(value) : own === value),
+    selectingValuesOf(labels, label, valueOfLabel(labels, label)).some((own) =>
+      isPrefix ? own.startsWith(value) : own === value,
+    ),
   );
   return filter.every(({ label }) => met.some((condition) => condition.label === label));
 }

@@ -93,7 +93,7 @@ export class Availability {
     const observedShare = Number(after !== null) - Number(before !== null);
     const upShare = (before ?? 1) - (after ?? 1);
     // Every slot begins with a full hour, so an hour never belongs to two slots.
-    for (let startMs = fromMs; startMs < untilMs; ) {
+    for (let startMs = fromMs; startMs < untilMs;) {
       const endMs = Math.min(untilMs, (Math.floor(startMs / 3_600_000) + 1) * 3_600_000);
       const seconds = (endMs - startMs) / 1_000;
       const totals = { observedSeconds: observedShare * seconds, upSeconds: upShare * seconds, durationMs };

@@ -7,6 +7,7 @@ import type { FinderView } from '../../core/finder.js';
 import { isResolverFailure, isUnreached, outcomes } from '../../platform/probes/outcomes.js';
 import { routerHostsBySite } from '../../records/request-counts.js';
 import { isLost, needsInCluster, needsOfControllerPath } from '../entrances/entrance-findings.js';
+import { answersOnlyInside, innerProbesOf } from '../entrances/inner-probes.js';
 import { hostingNodeOf, outsideVerdicts } from './findings.js';
 import { probeHistoryPart } from './probe-history.js';
 import { lastPassesKind } from './record.js';
@@ -14,7 +15,11 @@ import type { SiteTimelines } from './site-timelines.js';
 import { isCutOff, isOutside, uplinkFindings, uplinkSubject } from './uplink.js';
 import { type CheckPlace, type CheckVerdict, findEntry, localVerdictOf } from './verdicts.js';
 
-export function checkGraph(verdictsOf: () => readonly CheckVerdict[], view: FinderView, timelines?: SiteTimelines): GraphPart {
+export function checkGraph(
+  verdictsOf: () => readonly CheckVerdict[],
+  view: FinderView,
+  timelines?: SiteTimelines,
+): GraphPart {
   let verdicts: ReadonlyMap<string, CheckVerdict> | undefined;
   const placesByNode = new Map<CheckVerdict, ReadonlyMap<string, CheckPlace>>();
   const hosts = new Map<CheckVerdict, NodeStatus | undefined>();
@@ -41,6 +46,18 @@ export function checkGraph(verdictsOf: () => readonly CheckVerdict[], view: Find
   let hasUplinkFinding: boolean | undefined;
   const isUplinkDown = (): boolean =>
     (hasUplinkFinding ??= uplinkFindings(outsideVerdicts(verdictsOf(), view), view).length > 0);
+  let pairs: ReturnType<typeof innerProbesOf> | undefined;
+  const innerProbes = (): ReturnType<typeof innerProbesOf> => (pairs ??= innerProbesOf(verdictsOf()));
+  const needsOfSharedCheck = (verdict: CheckVerdict): Need[] => {
+    const { check, places } = verdict;
+    if (isUplinkDown() && isOutside(check) && places.some(isCutOff))
+      return [{ subject: uplinkSubject, isTarget: true }];
+    const needs = needsOfProbes(verdict, places, hostOf(verdict));
+    const inner = innerProbes().get(verdict);
+    // Without a known machine, only the inner probe knows what stands behind the public name.
+    if (inner === undefined || hostOf(verdict) !== undefined || answersOnlyInside(verdict, inner, view)) return needs;
+    return [...needs, { subject: subjectId('check', '', inner.check.name), isTarget: true }];
+  };
   const subjects = (): SubjectId[] => [...all().keys()].map((name) => subjectId('check', '', name));
   return {
     needsOf: (subject) => {
@@ -51,12 +68,7 @@ export function checkGraph(verdictsOf: () => readonly CheckVerdict[], view: Find
       if (verdict === undefined) return [];
       const { check, places } = verdict;
       if (check.entrance?.isOfCluster === true) return needsInCluster(check.entrance, places);
-      if (!check.isOnEachNode) {
-        const needsUplink = isUplinkDown() && isOutside(check) && places.some(isCutOff);
-        return needsUplink
-          ? [{ subject: uplinkSubject, isTarget: true }]
-          : needsOfProbes(verdict, places, hostOf(verdict));
-      }
+      if (!check.isOnEachNode) return needsOfSharedCheck(verdict);
       if (subject.node === '')
         return places.map(({ node }) => ({ subject: subjectId('check', node.id, check.name), pool: 'places' }));
       const place = placeOf(verdict, subject.node);
@@ -77,9 +89,10 @@ export function checkGraph(verdictsOf: () => readonly CheckVerdict[], view: Find
     ...probeHistoryPart(verdictOf, view, timelines),
     subjects,
     watchedSubjects: () =>
-      [...all().values()].flatMap(({ check: { name, entrance } }) => {
+      [...all().values()].flatMap((verdict) => {
+        const { name, entrance } = verdict.check;
         if (entrance === undefined) return subjectId('check', '', name);
-        if (!entrance.isNotifying || !entrance.hasWorked) return [];
+        if (!entrance.isNotifying || !entrance.hasWorked || [...innerProbes().values()].includes(verdict)) return [];
         return (entrance.isOfCluster ? [''] : [...entrance.probers.keys()]).map((node) =>
           subjectId('check', node, name),
         );

@@ -45,6 +45,7 @@ import { checkGraph } from './graph.js';
 import { OwnChecks } from './own-checks.js';
 import { OwnEntrances } from '../entrances/own-entrances.js';
 import { blockedSiteFindings, brokenFromStartFindings } from '../entrances/host-findings.js';
+import { withInnerProbes } from '../entrances/inner-probes.js';
 import { HostMemory, pastsFile } from '../entrances/host-memory.js';
 import { PortConfirmer, reachedPortsFile } from '../entrances/port-confirmer.js';
 import { withProxyWarnings } from './proxy-warnings.js';
@@ -196,7 +197,10 @@ export const checksFeatureWith = <Table extends SettingTable>(
       review: (findings, view, graph) =>
         graph === undefined
           ? findings
-          : withBalancedEntrances(withoutUnreachedEntrances(findings, checks.verdicts(view)), graph),
+          : withBalancedEntrances(
+              withoutUnreachedEntrances(withInnerProbes(findings, checks.verdicts(view), view), checks.verdicts(view)),
+              graph,
+            ),
       reviewStage: 'filter',
       onEvent: (event) => {
         confirmer?.onEvent(event);

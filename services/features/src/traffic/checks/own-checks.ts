@@ -18,6 +18,7 @@ import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { Availability, type Histories, type MonthTotals } from './availability.js';
 import { hasUnnamedSites } from '../entrances/entrance-findings.js';
 import { EntranceVerdicts } from '../entrances/entrance-verdicts.js';
+import { innerNameOf } from '../entrances/inner-probes.js';
 import { checkFindings, outsideVerdicts } from './findings.js';
 import type { OwnEntrances } from '../entrances/own-entrances.js';
 import { VerdictMemory } from './verdict-memory.js';
@@ -96,6 +97,8 @@ export class OwnChecks {
   #assigned: readonly ServiceCheck[] = [];
   #lastVerdicts: readonly CheckVerdict[] = [];
   #qualities: readonly CheckQuality[] = [];
+  /** The names of the inner probes of the checks that are down. */
+  #publicOutages: ReadonlySet<string> = new Set();
   #outsideProbedAtMs = Number.NEGATIVE_INFINITY;
   #settledAtMs = 0;
   #isAssignmentStale = false;
@@ -132,6 +135,9 @@ export class OwnChecks {
         if (entrances?.owns(check) !== true) return this.#publishSoon(true);
         entrances.setSlow(check.name, slow !== null);
         this.#publish(false);
+      },
+      onPass: ({ name }) => {
+        if (this.#publicOutages.has(name)) this.#publishSoon(true);
       },
       onResolverFailure: () => options.lookForCause([parseSubject(subjectId('resolver', options.self.id))]),
       ownDelay: this.#ownDelay,
@@ -184,6 +190,7 @@ export class OwnChecks {
     this.timelines.update(listed, view, now);
     this.#availability.fill(listed, view, now);
     if (verdicts.length > 0) this.#trackAvailability();
+    this.#probeInside(verdicts);
     this.#testUplink(outsideVerdicts(verdicts, view), now);
     // The findings of all features are complete only after this call.
     if (this.#options.entrances !== undefined && this.#prober.hasAllowedOutage)
@@ -198,6 +205,15 @@ export class OwnChecks {
   #isBehindDeadController({ name }: ServiceCheck): boolean {
     const path = this.#options.entrances?.unreachedControllerPath(name);
     return path !== undefined && hasUnnamedSites(path, this.#lastVerdicts);
+  }
+
+  /** When the check of a public name goes down, asks its router at once, so that the first message has that answer. */
+  #probeInside(verdicts: readonly CheckVerdict[]): void {
+    const known = this.#publicOutages;
+    this.#publicOutages = new Set(
+      verdicts.flatMap(({ check, state }) => (state === 'down' ? (innerNameOf(check) ?? []) : [])),
+    );
+    for (const name of this.#publicOutages) if (!known.has(name)) this.#prober.probeSoon(name);
   }
 
   /** When one outside service stops answering, probes the others at once, so that a dead uplink is known in time. */
@@ -361,7 +377,10 @@ export class OwnChecks {
   /** @param isRoutine lets the votes wait up to a minute for a sample that has another reason */
   #publish(isUrgent: boolean, isRoutine = false): void {
     this.#publishedAtMs = this.#options.clock.now().monotonicMs;
-    this.#options.publish(lastPassesKind, this.#prober.lastPasses());
+    this.#options.publish(
+      lastPassesKind,
+      this.#prober.lastPasses(({ name }) => this.#publicOutages.has(name)),
+    );
     this.#options.publish(errorPagesKind, this.#prober.errorPages());
     const { entrances } = this.#options;
     const entranceIds = new Set(entrances?.checks.map(({ id }) => id));

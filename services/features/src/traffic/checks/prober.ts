@@ -28,6 +28,7 @@ export interface CheckProberOptions extends Pick<FeatureContext, 'clock' | 'sche
   readonly onQuality: (check: ServiceCheck, quality: Quality) => void;
   /** Called when a probe is the first in a row to fail because the name servers gave no answer. */
   readonly onResolverFailure: () => void;
+  readonly onPass?: (check: ServiceCheck) => void;
   readonly ownDelay: OwnDelay;
   /** Returns the time until the next regular probe, or null to keep the check's interval. */
   readonly turnDelayMs?: (check: ServiceCheck) => number | null;
@@ -127,9 +128,11 @@ export class Prober {
   }
 
   /** Returns when each failing check last passed. */
-  lastPasses(): LastPass[] {
+  lastPasses(alsoOf: (check: ServiceCheck) => boolean = () => false): LastPass[] {
     return this.#published.flatMap(({ check, wasFailing, passedAtMs, series }) =>
-      wasFailing === true && passedAtMs !== null ? { check: check.id, atMs: passedAtMs, ...series } : [],
+      (wasFailing === true || alsoOf(check)) && passedAtMs !== null
+        ? { check: check.id, atMs: passedAtMs, ...series }
+        : [],
     );
   }
 
@@ -257,6 +260,7 @@ export class Prober {
       task.certainSinceMs !== sinceMs &&
       Math.abs(start.wallMs - sinceMs) + unansweredMsOf(check, result) < check.allowedOutageMs;
     if (!hasFailed || (attempts.isDown && !isAllowedOutage)) this.#record(task, result, sinceMs);
+    if (outcome === 'passed') this.#options.onPass?.(check);
     if (hasLevelChanged(before, attempts.quality)) onQuality(check, attempts.quality);
   }
 

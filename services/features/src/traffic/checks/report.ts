@@ -75,7 +75,11 @@ export function withTimeline(check: CheckInfo, timeline: SiteSpan[]): CheckInfo 
   if (present === undefined) return check;
   if (check.state !== 'up' || present.failedRequestsRatio === 0) return { ...check, timeline };
   const requests = present.state === 'unknown' ? 'the requests to this and other sites' : 'its requests';
-  return { ...check, timeline, summary: `${check.summary}, but ${formatShare(present.failedRequestsRatio)} of ${requests} fail` };
+  return {
+    ...check,
+    timeline,
+    summary: `${check.summary}, but ${formatShare(present.failedRequestsRatio)} of ${requests} fail`,
+  };
 }
 
 function reportEntrance(entrance: AgreedEntrance, view: FinderView): NonNullable<CheckInfo['entrance']> {

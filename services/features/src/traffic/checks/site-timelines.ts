@@ -11,7 +11,13 @@ import type { FinderView } from '../../core/finder.js';
 import { median } from '../../core/verdicts/attempts.js';
 import type { Verdict } from '../../core/verdicts/verdict.js';
 import { derived } from '../../records/derived.js';
-import { alarmsIn, type PlacedCounter, placedCounters, requestSubjectPrefix, sumOf } from '../../records/request-counts.js';
+import {
+  alarmsIn,
+  type PlacedCounter,
+  placedCounters,
+  requestSubjectPrefix,
+  sumOf,
+} from '../../records/request-counts.js';
 import type { Availability } from './availability.js';
 import { CountedHarm } from './counted-harm.js';
 import { type Evidence, Timeline } from './timeline.js';
@@ -53,7 +59,8 @@ export class SiteTimelines {
     this.#previous = { verdicts, alarms, atMs: monotonicMs };
     const known = this.#sites;
     const period = { fromMs: wallMs - elapsedMs, untilMs: wallMs };
-    if (elapsedMs > 0 && elapsedMs <= maxStepMs) for (const site of known.values()) site.timeline.append(period, site.present);
+    if (elapsedMs > 0 && elapsedMs <= maxStepMs)
+      for (const site of known.values()) site.timeline.append(period, site.present);
     const counters = countersByTimeline(view);
     const verdictsByName = new Map(verdicts.map((verdict) => [verdict.check.name, verdict]));
     const ofCounters = [...counters.keys()].filter((name) => name.startsWith(requestSubjectPrefix));
@@ -63,7 +70,8 @@ export class SiteTimelines {
       const site = known.get(name) ?? new Site(name, verdict && this.#availability);
       this.#sites.set(name, site);
       // A counter without a site is published only from its alarm on, and the alarm describes the minutes before.
-      if (verdict === undefined && !known.has(name)) site.timeline.append({ fromMs: wallMs - maxStepMs, untilMs: wallMs }, site.present);
+      if (verdict === undefined && !known.has(name))
+        site.timeline.append({ fromMs: wallMs - maxStepMs, untilMs: wallMs }, site.present);
       if (verdict !== undefined) site.applyVerdict(verdict, wallMs);
       site.counted.apply(counters.get(name) ?? noCounters, view, wallMs);
     }
@@ -102,11 +110,15 @@ class Site {
   /** An outage counts from its first failed probe. A check that each node runs for itself has an equal part for each node. */
   applyVerdict(verdict: CheckVerdict, nowMs: number): void {
     const { check, places } = verdict;
-    const parts = (check.isOnEachNode ? places.map(localVerdictOf) : [verdict]).filter(({ state }) => state !== 'unknown');
+    const parts = (check.isOnEachNode ? places.map(localVerdictOf) : [verdict]).filter(
+      ({ state }) => state !== 'unknown',
+    );
     this.#probedShare = parts.length === 0 ? null : sumOf(parts, failingShareOf) / parts.length;
     const durationsMs = places.flatMap(({ state, vote }) => (state === 'up' && vote ? vote.durationMs : []));
     if (durationsMs.length > 0) this.#durationMs = median(durationsMs);
-    const startsMs = parts.flatMap(({ state, sinceMs }) => (state === 'down' ? (sinceMs ?? nowMs) : [])).sort((a, b) => a - b);
+    const startsMs = parts
+      .flatMap(({ state, sinceMs }) => (state === 'down' ? (sinceMs ?? nowMs) : []))
+      .sort((a, b) => a - b);
     for (const [index, fromMs] of [...startsMs.entries()].slice(this.#downCount))
       this.timeline.correct({ fromMs, untilMs: nowMs }, ({ probedShare }) => ({
         probedShare: Math.max(probedShare ?? 0, (index + 1) / parts.length),
@@ -122,7 +134,9 @@ function failingShareOf({ state, affected }: Verdict<CheckPlace>): number {
 
 /** Returns a text that changes when an alarm begins or ends. */
 const describeAlarms = derived((view: View): string =>
-  placedCounters(view, alarmsIn).map(({ name }) => name).join(),
+  placedCounters(view, alarmsIn)
+    .map(({ name }) => name)
+    .join(),
 );
 
 function haveSameStates(verdicts: readonly CheckVerdict[], others: readonly CheckVerdict[]): boolean {

@@ -87,7 +87,10 @@ export class Timeline {
 }
 
 function requestShareOf({ harms }: Evidence, counts: (harm: RequestHarm) => boolean): number {
-  return Math.min(1, sumOf([...harms.values()].filter(counts), ({ share }) => share));
+  return Math.min(
+    1,
+    sumOf([...harms.values()].filter(counts), ({ share }) => share),
+  );
 }
 
 /** Returns the share of the visitors who get no answer or an error, or null if it is unknown. A slow answer is an answer. */
@@ -116,7 +119,8 @@ function joined(spans: readonly Span[]): Span[] {
   const result: Span[] = [];
   for (const span of spans) {
     const last = result.at(-1);
-    if (last?.untilMs === span.fromMs && isSameEvidence(last, span)) result[result.length - 1] = { ...last, untilMs: span.untilMs };
+    if (last?.untilMs === span.fromMs && isSameEvidence(last, span))
+      result[result.length - 1] = { ...last, untilMs: span.untilMs };
     else result.push(span);
   }
   return result.slice(-maxSpans);

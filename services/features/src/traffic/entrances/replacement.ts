@@ -1,10 +1,14 @@
-/** A check that somebody has typed replaces the entrance of the same target. */
+/**
+ * A check that somebody has typed replaces the entrance of the same target. A check of a site's public name takes another
+ * way than the entrance does, so that entrance stays as the check's inner probe (inner-probes.ts).
+ */
 import { hostName, isLoopbackName } from '@starling/contract';
 import type { FeatureContext } from '../../core/feature.js';
 import { currentViewOf } from '../../core/finder.js';
 import { isSelected } from '../../core/policy/selector.js';
 import type { Declaration } from '../../records/entrances/declaration.js';
 import { hostingNodeOf } from '../checks/findings.js';
+import { isOfPublicName } from './inner-probes.js';
 
 /** Returns a test for the entrances whose target, or whose name, a check of the policy has. */
 export function replacementTest(
@@ -16,7 +20,7 @@ export function replacementTest(
   const taken = new Set(checks.map(({ name }) => name));
   for (const check of checks.filter(({ target }) => target.protocol.startsWith('http'))) {
     const { host, port, path } = check.target;
-    taken.add(`${hostName(check.headers?.['host']) ?? host} ${path}`);
+    if (!isOfPublicName(check)) taken.add(`${hostName(check.headers?.['host']) ?? host} ${path}`);
     if (
       view !== null &&
       ((check.isOnEachNode &&

@@ -10,7 +10,10 @@ import { type CountedRequests, requestCountsKind } from '../../records/request-c
 const alarmingShare = 0.28;
 
 /** Drops the findings about such waits, so that they neither warn nor pass for the cause of another site's harm. */
-export function withoutHarmlessWaits(findings: readonly Finding[], { record }: Pick<FinderView, 'record'>): readonly Finding[] {
+export function withoutHarmlessWaits(
+  findings: readonly Finding[],
+  { record }: Pick<FinderView, 'record'>,
+): readonly Finding[] {
   return findings.filter((finding) => {
     if (finding.cause !== 'service-waiting') return true;
     const { reporter, waitingUnit } = factsOf(finding);

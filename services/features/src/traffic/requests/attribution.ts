@@ -16,6 +16,7 @@ import {
   maxEntranceNameBytes,
 } from '../../records/entrances/record.js';
 import { hostingNodeOf } from '../checks/findings.js';
+import { innerNameOf } from '../entrances/inner-probes.js';
 import { findClosedSites, findUnprovenSites } from './closed-sites.js';
 import type { CounterLabel } from './counts.js';
 import type { Router } from './router.js';
@@ -52,11 +53,16 @@ export class KnownSites {
   readonly #unproven: ReadonlySet<string>;
   /** The sites that the owner has left out, and in a cluster their namespaces with a hyphen at the end. */
   readonly #leftOut: readonly string[];
+  readonly #checkByInnerProbe = new Map<string, string>();
   readonly #checksByRouter = new Map<Router, readonly ServiceCheck[]>();
 
   constructor(surroundings: Surroundings) {
     const { view, scope, checks } = surroundings;
     this.#surroundings = surroundings;
+    for (const check of checks) {
+      const inner = innerNameOf(check);
+      if (inner !== undefined) this.#checkByInnerProbe.set(inner, check.name);
+    }
     const ofCluster = scope === '' ? [] : agreedEntrances(view).shown.filter((entrance) => entrance.scope === scope);
     const listOf = (id: string): EntranceList | [] => {
       const list = view.record(entrancesKind, id);
@@ -115,7 +121,7 @@ export class KnownSites {
 
   /** Whether the probe of a site of this counter gets answers, and so must show in the counter. */
   isProbed(router: Router, label: CounterLabel): boolean {
-    const sites = this.attribute(router, label)?.sites ?? [];
+    const sites = this.#attribute(router, label)?.sites ?? [];
     return this.#entrances.some(({ name, usual }) => usual !== 'none' && sites.includes(name) && !this.isFailing(name));
   }
 
@@ -124,7 +130,9 @@ export class KnownSites {
     const entrances = router.isPod
       ? this.#entrances.filter(({ controller }) => controller !== '')
       : this.#entrancesOf(router);
-    return entrances.flatMap(({ name, usual }) => (usual === 'page' && !this.isFailing(name) ? name : []));
+    return entrances.flatMap(({ name, usual }) =>
+      usual === 'page' && !this.isFailing(name) ? this.#publicNameOf(name) : [],
+    );
   }
 
   /** Whether only nodes of a release up to 0.7.0 list the site, which do not name its counters. */
@@ -133,7 +141,18 @@ export class KnownSites {
   }
 
   /** Returns null for a counter that must be left out. */
-  attribute(router: Router, { hosts, backend, isOfRouter }: CounterLabel): Attribution | null {
+  attribute(router: Router, label: CounterLabel): Attribution | null {
+    const attribution = this.#attribute(router, label);
+    if (attribution === null || this.#checkByInnerProbe.size === 0) return attribution;
+    return { ...attribution, sites: [...new Set(attribution.sites.map((site) => this.#publicNameOf(site)))] };
+  }
+
+  /** The check of a public name stands for its inner probe in all messages, so the requests belong to that check too. */
+  #publicNameOf(site: string): string {
+    return this.#checkByInnerProbe.get(site) ?? site;
+  }
+
+  #attribute(router: Router, { hosts, backend, isOfRouter }: CounterLabel): Attribution | null {
     if (isOfRouter === true) return { name: `the router ${router.name}`, sites: [], isOfRouter };
     if (backend !== undefined) return router.isPod ? this.#ofService(backend) : this.#ofBackend(router, backend);
     if (router.countedName !== undefined)

@@ -78,9 +78,14 @@ function caddyTarget({ handler = '', host, server = '' }: Labels): Counted | nul
 }
 
 /** A listener also counts the answers that Envoy gives by itself. The listeners for administration and readiness have no visitors. */
-function envoyTarget({ envoy_cluster_name: cluster, envoy_http_conn_manager_prefix: listener }: Labels): Counted | null {
+function envoyTarget({
+  envoy_cluster_name: cluster,
+  envoy_http_conn_manager_prefix: listener,
+}: Labels): Counted | null {
   if (cluster !== undefined) return { backend: cluster };
-  return listener === undefined || /\b(?:admin|agent|stats|ready|health)\b/.test(listener) ? null : { isOfRouter: true };
+  return listener === undefined || /\b(?:admin|agent|stats|ready|health)\b/.test(listener)
+    ? null
+    : { isOfRouter: true };
 }
 
 export const metricFormats: readonly MetricFormat[] = [
@@ -106,7 +111,11 @@ export const metricFormats: readonly MetricFormat[] = [
   },
   {
     prefix: 'envoy_',
-    roles: { cluster_upstream_rq_xx: 'answers', http_downstream_rq_xx: 'answers', ...histogram('cluster_upstream_rq_time', 'timed') },
+    roles: {
+      cluster_upstream_rq_xx: 'answers',
+      http_downstream_rq_xx: 'answers',
+      ...histogram('cluster_upstream_rq_time', 'timed'),
+    },
     unitMs: 1,
     outcomeOf: ({ envoy_response_code_class: digit }) => httpOutcome(digit),
     targetOf: envoyTarget,

@@ -12,14 +12,17 @@ export interface SavedCounter extends Attribution, ServedSpan {
 }
 
 const tally = stored.object({ requests: stored.number, bad: stored.number });
-const evidence = stored.object({
-  score: stored.number,
-  isOpen: stored.boolean,
-  sinceMs: stored.time,
-  run: tally,
-  excused: stored.number,
-  usual: tally,
-}, { harm: stored.object({ requests: stored.number, bad: stored.number, untilMs: stored.time }) });
+const evidence = stored.object(
+  {
+    score: stored.number,
+    isOpen: stored.boolean,
+    sinceMs: stored.time,
+    run: tally,
+    excused: stored.number,
+    usual: tally,
+  },
+  { harm: stored.object({ requests: stored.number, bad: stored.number, untilMs: stored.time }) },
+);
 
 export const requestsFile: StateDeclaration<readonly SavedCounter[]> = {
   name: 'requests.json',
