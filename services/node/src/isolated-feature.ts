@@ -98,6 +98,7 @@ export async function startIsolated(
           needsOf: (subject) => attempt(() => part.needsOf?.(subject)) ?? [],
           workedAtMs: (subject) => attempt(() => part.workedAtMs?.(subject)),
           passesOf: (subject) => attempt(() => part.passesOf?.(subject)) ?? [],
+          servedAtMs: (subject) => attempt(() => part.servedAtMs?.(subject)),
           routersOf: (subject) => attempt(() => part.routersOf?.(subject)) ?? [],
           clientsOf: (subject) => attempt(() => part.clientsOf?.(subject)) ?? [],
           watchedSubjects: () => attempt(() => part.watchedSubjects?.()) ?? [],
