@@ -92,6 +92,8 @@ it('an edit that nginx has not loaded changes nothing, and a log that nginx has 
 
 it('an outage of sites that share a log has one start and one end', async () => {
   const fleet = await startHost('nginx', { 'shop.example': { perSecond: 2 }, 'blog.example': { perSecond: 0.2 } });
+  const query = { metric: 'starling.site.requests', filter: 'site=shop.example', by: 'site' };
+  expect((await fleet.api('getSeries', { query })).lines).toMatchObject([{ name: 'blog.example and shop.example' }]);
   const service = fleet.machine('web-1').service('nginx');
   service.failureShare = 1;
   await fleet.run('5m');
@@ -153,8 +155,17 @@ it('behind an IngressRoute, a release that breaks one path is one message with i
   );
   expect(fleet.findings().find(({ cause }) => cause === 'requests-failing')?.subject.nodes).toHaveLength(2);
   expect(counts.foreignRequests).toBe(0);
+  const siteOf = async () => (await fleet.api('getCheck', { params: { id: 'shop.example' } })).check;
+  expect((await siteOf()).summary).toMatch(/^up from .*, but 1\d % of its requests fail$/);
   shop.brokenShare = 0;
-  await expectTexts(fleet, '3m', /^Resolved: requests to shop\.example succeed again/);
+  await expectTexts(fleet, '3m', /^Resolved: requests to shop\.example succeed again after 4 min/);
+  expect((await siteOf()).timeline?.slice(-2).map(({ state }) => state)).toEqual(['partly-failing', 'good']);
+  const { incidents } = await fleet.api('listWholeIncidents');
+  const id = incidents.find(({ cause }) => cause.finding.cause === 'requests-failing')?.id ?? '';
+  const [chart] = (await fleet.api('getIncidentReport', { params: { id } })).report.charts;
+  expect(chart?.title).toBe('Failed requests beyond the usual');
+  expect(Math.max(...(chart?.values ?? []).map(Number))).toBeCloseTo(0.15, 1);
+  expect(chart?.values.slice(-12)).toEqual(Array(12).fill(0));
 });
 
 it('the visitors of a site that is in maintenance, removed or asleep page nobody, and a later fault is still told', async () => {
@@ -189,7 +200,41 @@ it('the visitors of a site that is in maintenance, removed or asleep page nobody
   expect(texts).not.toMatch(/Critical|requests to|night/);
 
   works!.brokenShare = night!.brokenShare = 0.2;
-  await fleet.run('3m');
+  await fleet.run('4m');
   const failing = fleet.findings().filter(({ cause }) => cause === 'requests-failing');
   expect(failing.map(({ name }) => name).sort()).toEqual(['night.example', 'works.example']);
+});
+
+it("long requests warn nobody, and one site's slow answers hide neither its own failures nor another site's", async () => {
+  const photos: SiteTraffic = { perSecond: 1 };
+  const blog: SiteTraffic = { perSecond: 3 };
+  const shop: SiteTraffic = { perSecond: 3 };
+  const fleet = await startHost('traefik', { photos, blog, shop });
+  photos.longPerSecond = 1;
+  blog.slowShare = 0.9;
+  await expectTexts(fleet, '5m', /^Warning: requests to blog on web-1 are slow/);
+  shop.brokenShare = 0.25;
+  await expectTexts(fleet, '5m', /^Warning: requests to shop on web-1 are failing/);
+  blog.brokenShare = 0.25;
+  await expectTexts(fleet, '5m', /^\w+: requests to blog on web-1 are failing/);
+});
+
+it('one message says that a site answers at its router but not at its public address, and only if that is so', async () => {
+  const prepare = (machine: Machine): void => void countRequests(machine, 'nginx', { 'shop.example': { perSecond: 0 } });
+  const fleet = await Fleet.start({
+    machines: [
+      { name: 'web-1', isSender: true, services: [nginx], prepare },
+      { name: 'db-1' },
+    ],
+    aliases: { 'shop.example': 'web-1' },
+    policy: { checks: { shop: { url: 'http://shop.example/' } } },
+    settings: { STARLING_ENTRANCES: 'notify' },
+    warmUp: '3m',
+  });
+  fleet.network.aliases.set('shop.example', 'db-1');
+  await expectTexts(fleet, '2m', /^Critical: shop is down.*answers at its router, but not at its public address/);
+  fleet.network.aliases.set('shop.example', 'web-1');
+  await expectTexts(fleet, '12m', /^Resolved: shop works again/);
+  fleet.machine('web-1').service('nginx').failureShare = 1;
+  await expectTexts(fleet, '3m', /^Critical: shop is down(?!.*(answers at its router|the site shop))/s);
 });

@@ -11,6 +11,8 @@ export interface SiteTraffic {
   brokenShare?: number;
   /** The share of the requests that take 4 s. */
   slowShare?: number;
+  /** The uploads or long polls a second, which come on top of the other requests and take 30 s. */
+  longPerSecond?: number;
   /** The failing requests a second that one stranger adds. */
   strangerPerSecond?: number;
   /** The requests a second that one scanner sends to unknown paths. Three in a hundred get the status 500. */
@@ -29,6 +31,11 @@ export interface Answer {
 
 export const metricsPort = 9_100;
 const tickSeconds = 5;
+/**
+ * Visitors come in bursts and pauses. Each factor of the mean rate holds for 10 s, so a router's steps get between nothing and
+ * twice the mean.
+ */
+const rhythm = [1, 3, 1, 0, 0, 0, 0, 2, 1, 0.5, 0.5, 3, 1];
 const usualFailureShare = 0.002;
 const buckets = [0.1, 0.3, 1.2, 5];
 const accessLog = '/var/log/nginx/access.log';
@@ -44,12 +51,13 @@ export function visit(
 ): void {
   const countOf = (perSecond = 0): number => Math.floor(perSecond * tickSeconds + fleet.random());
   fleet.every(1_000 * tickSeconds, () => {
+    const factor = rhythm[Math.floor(fleet.nowMs / 10_000) % rhythm.length] ?? 1;
     for (const [site, traffic] of sites) {
       const { perSecond, brokenShare = 0, slowShare = 0, strangerPerSecond, scannerPerSecond, browse } = traffic;
       const outageShare = outageShareOf(site);
       const statusOf = (): number =>
         fleet.random() < outageShare ? 502 : fleet.random() < brokenShare + usualFailureShare ? 500 : 200;
-      const visitors = Array.from({ length: countOf(perSecond) }, () => ({
+      const visitors = Array.from({ length: countOf(factor * perSecond) }, () => ({
         ...(browse?.(outageShare) ?? { status: statusOf(), seconds: fleet.random() < slowShare ? 4 : 0.04 }),
         client: `203.0.113.${1 + Math.floor(250 * fleet.random())}`,
       }));
@@ -61,7 +69,9 @@ export function visit(
         seconds: 0.01,
         client: '198.51.100.9',
       }));
-      onAnswers(site, [...visitors, ...strangers, ...scans]);
+      const longCount = Math.round(tickSeconds * (traffic.longPerSecond ?? 0));
+      const long = Array.from({ length: longCount }, () => ({ status: 200, seconds: 30, client: '198.51.100.8' }));
+      onAnswers(site, [...visitors, ...long, ...strangers, ...scans]);
     }
   });
 }

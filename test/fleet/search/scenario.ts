@@ -9,6 +9,7 @@ import { underCircumstance } from './circumstances.js';
 import { startCluster } from './cluster/start.js';
 import { outcomesInCluster } from './cluster/truth.js';
 import { Browsing } from './partial/browsing.js';
+import { falseFigures } from './partial/figures.js';
 import { routerOf } from './partial/pages.js';
 import { lastingDisagreements } from './surfaces.js';
 import { fleetSpecOf, hostOf, type Part, type System, systemOf } from './system.js';
@@ -57,7 +58,7 @@ export interface Run {
   readonly longWaits?: readonly string[];
   /** The incidents that have changed after their end. */
   readonly changedIncidents?: readonly string[];
-  /** Where the routes, the metrics and the messages contradicted each other at the end. */
+  /** Where the routes, the metrics and the messages contradicted each other or the true figures at the end. */
   readonly disagreements?: readonly string[];
   readonly startMs: number;
   readonly endMs: number;
@@ -117,7 +118,9 @@ export async function play(scenario: Scenario, { adapt, onWarmedUp }: PlayOption
   const truth = structuredClone({ harms, ...(browsing !== undefined && { harmedAtMs: browsing.harmedAtMs }) });
   const run = { system, deeds, ...truth, changedIncidents, messages: fleet.messages, startMs, endMs: fleet.nowMs };
   const longWaits = [...beliefs.waits.errors];
-  return { ...run, falseBeliefs: [...beliefs.errors], longWaits, disagreements: await lastingDisagreements(fleet) };
+  const falseBeliefs = [...beliefs.errors];
+  const figures = browsing === undefined ? [] : await falseFigures(fleet, browsing.visits);
+  return { ...run, falseBeliefs, longWaits, disagreements: [...figures, ...(await lastingDisagreements(fleet))] };
 }
 
 /** A step is left out if its machine is off, or if another step is using its target. One sender always stays on. */

@@ -4,6 +4,7 @@ import type { Machine } from '../../rig/machine.js';
 import { type Answer, countRequests, type SiteTraffic } from '../../rig/router.js';
 import type { Service } from '../../rig/service.js';
 import { allOf, failure, idOf, type Outcome, outcomeOf } from '../../rig/visitors.js';
+import type { Visit } from './figures.js';
 import { deadPathShare, type Page, pageShares, routerOf, shareOfPages, visitsPerSecondOf } from './pages.js';
 
 /** A fault that spares the front page, and so every probe. */
@@ -24,6 +25,7 @@ export class Browsing {
   readonly faults = new Set<PageFault>();
   /** The time of each request that has failed or was slow through a defect. */
   readonly harmedAtMs: number[] = [];
+  readonly visits: Visit[] = [];
   readonly #router: Service;
   readonly #hasDeadPath: boolean;
 
@@ -31,7 +33,7 @@ export class Browsing {
     const router = routerOf(parts) ?? 'nginx';
     this.#router = machine.service(router);
     this.#hasDeadPath = parts.includes('dead-path');
-    this.traffic = { perSecond: visitsPerSecondOf(parts), browse: (outageShare) => this.#browse(outageShare) };
+    this.traffic = { perSecond: visitsPerSecondOf(parts), browse: (outageShare) => this.#visit(outageShare) };
     countRequests(machine, router, { [router === 'nginx' ? 'shop.example' : 'shop']: this.traffic });
   }
 
@@ -70,6 +72,14 @@ export class Browsing {
     return this.#router.machine.fleet.machines
       .flatMap(({ services }) => services.get('app') ?? [])
       .filter(({ listeners, isHung }) => listeners.size > 0 && !isHung);
+  }
+
+  #visit(outageShare: number): Omit<Answer, 'client'> {
+    const harmedCount = this.harmedAtMs.length;
+    const answer = this.#browse(outageShare);
+    const atMs = this.#router.machine.fleet.nowMs;
+    this.visits.push({ atMs, hasFailed: answer.status >= 500, isHarmed: this.harmedAtMs.length > harmedCount });
+    return answer;
   }
 
   #browse(outageShare: number): Omit<Answer, 'client'> {

@@ -1,4 +1,4 @@
-/** Wrong answers that `npm run search -- --partial` has found. In both systems, a typed check has replaced the entrance. */
+/** Wrong answers that `npm run search -- --partial` has found. In each system, the shop has a typed check. */
 import { expect, it } from 'vitest';
 import { expectRightAnswers } from '../expect.js';
 
@@ -13,5 +13,13 @@ it("the slow requests of a backend get the changes behind the check of its route
   const steps = [{ at: 60, act: 'slow-pages', on: 'all' }] as const;
   expect(await expectRightAnswers({ seed: 4, parts: ['traefik', 'files'], steps, end: 280 })).toEqual([
     expect.stringMatching(/^Warning: requests to shop on host-1 are slow.*\n1\. Changed .*\/srv\/app\/current/),
+  ]);
+});
+
+it('the uptime, the duration and the share of a broken path agree with what the visitors got', async () => {
+  const steps = [{ at: 60, act: 'break-checkout', on: 'all', until: 330 }] as const;
+  expect(await expectRightAnswers({ seed: 4, parts: ['traefik', 'files'], steps, end: 560 })).toEqual([
+    expect.stringMatching(/^Warning: requests to shop on host-1 are failing/),
+    expect.stringMatching(/^Resolved: requests to shop on host-1 succeed again after [45] min/),
   ]);
 });

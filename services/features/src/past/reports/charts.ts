@@ -105,7 +105,7 @@ function requestChartOf(
   return {
     metric: requestsMetric,
     title: `${isSlow ? 'Slow' : 'Failed'} requests beyond the usual`,
-    subject: printable(factsOf(finding).check ?? finding.name),
+    subject: printable(finding.name),
     name: 'ratio',
     unit: '1',
     values: maximaOf(periods, grid),

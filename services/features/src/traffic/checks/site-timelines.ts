@@ -2,7 +2,7 @@
  * Feeds the timeline of each site (timeline.ts) from the verdict on its probes, which includes the presence of its machines,
  * and from the counts of its real requests. The uptime, the bars, the charts of an incident and the way back read the result.
  *
- * A counter that stands for several sites, or for no known site, also has a timeline under its own name.
+ * A counter that is not named after one site, such as the counter of a backend or of a shared log, also has a timeline under its own name.
  */
 import { groupBy, type SiteSpan } from '@starling/contract';
 import type { Now } from '@starling/gossip';
@@ -35,7 +35,7 @@ const noCounters: readonly PlacedCounter[] = [];
 const countersByTimeline = derived((view: View): ReadonlyMap<string, readonly PlacedCounter[]> => {
   const entries = placedCounters(view).flatMap((counter) => {
     const { sites, name } = counter;
-    return (sites.length === 1 ? sites : [...sites, requestSubjectPrefix + name]).map((site) => ({ site, counter }));
+    return (sites.join() === name ? sites : [...sites, requestSubjectPrefix + name]).map((site) => ({ site, counter }));
   });
   const groups = groupBy(entries, ({ site }) => site);
   return new Map([...groups].map(([site, group]) => [site, group.map(({ counter }) => counter)]));

@@ -12,7 +12,7 @@ import { isFailing } from '../../records/entrances/record.js';
 import { lastPassesKind } from '../checks/record.js';
 import { type CheckPlace, type CheckVerdict, findEntry } from '../checks/verdicts.js';
 
-export function isOfPublicName({ target, headers, isOnEachNode, entrance }: ServiceCheck): boolean {
+function isOfPublicName({ target, headers, isOnEachNode, entrance }: ServiceCheck): boolean {
   return (
     entrance === undefined && target.protocol.startsWith('http') && !isOnEachNode && headers?.['host'] === undefined
   );

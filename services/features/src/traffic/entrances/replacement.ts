@@ -8,7 +8,7 @@ import { currentViewOf } from '../../core/finder.js';
 import { isSelected } from '../../core/policy/selector.js';
 import type { Declaration } from '../../records/entrances/declaration.js';
 import { hostingNodeOf } from '../checks/findings.js';
-import { isOfPublicName } from './inner-probes.js';
+import { innerNameOf } from './inner-probes.js';
 
 /** Returns a test for the entrances whose target, or whose name, a check of the policy has. */
 export function replacementTest(
@@ -20,7 +20,7 @@ export function replacementTest(
   const taken = new Set(checks.map(({ name }) => name));
   for (const check of checks.filter(({ target }) => target.protocol.startsWith('http'))) {
     const { host, port, path } = check.target;
-    if (!isOfPublicName(check)) taken.add(`${hostName(check.headers?.['host']) ?? host} ${path}`);
+    taken.add(`${hostName(check.headers?.['host']) ?? host} ${path}`);
     if (
       view !== null &&
       ((check.isOnEachNode &&
@@ -30,6 +30,7 @@ export function replacementTest(
     )
       taken.add(`port ${port}`);
   }
+  const innerNames = new Set(checks.map(innerNameOf));
   return ({ name, hostName: site, path, ports }) =>
-    taken.has(name) || taken.has(site === null ? `port ${ports.http ?? ports.https}` : `${site} ${path}`);
+    taken.has(name) || (!innerNames.has(name) && taken.has(site === null ? `port ${ports.http ?? ports.https}` : `${site} ${path}`));
 }

@@ -24,7 +24,7 @@ it('a fault opens an alarm in its fifth step, and ends after three good steps', 
   expect(run(4, { failed: 16 }).alarm).toBeNull();
   expect(state()).toBe('doubtful');
   expect(run(1, { failed: 16 }).alarm).toMatchObject({ sign: 'failed', requests: 450, bad: 80, isCritical: false });
-  expect(run(2).alarm).not.toBeNull();
+  expect(run(2).alarm).toMatchObject({ requests: 450, bad: 80 });
   expect(run(1).alarm).toBeNull();
 });
 
@@ -33,6 +33,7 @@ it.each<[string, Partial<Counts>, number, Partial<Counts>]>([
   ['a rare path that always fails', { failed: 5 }, 100, { failed: 8 }],
   ['a scanner in the metrics', {}, 100, { requests: 330, rejected: 233, failed: 7 }],
   ['one client in a log', {}, 100, { requests: 120, failed: 30, failedAgain: 30 }],
+  ['uploads that outnumber the fast answers', { timed: 90 }, 300, { requests: 200, timed: 200, slow: 110 }],
   ['more long polls', { timed: 90, slow: 5 }, 100, { requests: 110, timed: 110, slow: 24 }],
 ])('%s opens no alarm', (_, usual, steps, counts) => {
   const { run } = learnedSite(usual);
@@ -104,6 +105,8 @@ it('the outage of a quiet site ends with the first good answer after its probe h
 
 it.each([
   [0.5, { requests: 900, failed: 810 }, false],
+  // A balancer sends the visitors elsewhere, and only its health checks remain.
+  [0.5, { requests: 30, failed: 30 }, false],
   [0.5, { failed: 60 }, true],
   [0.5, { failed: 27 }, false],
   [0.2, { failed: 27 }, true],
@@ -141,4 +144,11 @@ it('few good answers, or many rejections, do not prove that visitors are served'
   expect(state()).toBe('calm');
   run(2, { rejected: 15 });
   expect(state()).toBe('calm');
+});
+
+it('long polls open no alarm in the following night, but slow answers in place of the fast answers do', () => {
+  const { run } = learnedSite({ timed: 90 });
+  run(60, { requests: 150, timed: 150, slow: 60 });
+  expect(run(60, { requests: 65, timed: 65, slow: 60 }).alarm).toBeNull();
+  expect(run(6, { requests: 150, timed: 150, slow: 150 }).alarm?.sign).toBe('slow');
 });

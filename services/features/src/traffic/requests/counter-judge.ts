@@ -212,8 +212,8 @@ export class CounterJudge {
     const expected = this.#goodRate * stepSeconds * steps;
     const lost = expected - (requests - bad);
     const areAdded = lost < Math.min(bad, expected) / 2;
-    // Visitors come in bursts, so a loss within two standard deviations of this site's steps may be a pause.
-    if (!areAdded && lost >= 2 * deviationOf(this.#goodRates) * stepSeconds * Math.sqrt(steps)) return;
+    // Visitors come in bursts, so a loss within the standard deviation of this site's steps may be a pause.
+    if (!areAdded && lost >= deviationOf(this.#goodRates) * stepSeconds * Math.sqrt(steps)) return;
     this.#evidence.slow = { ...evidence, isOpen: false };
     if (!areAdded || steps < earlierSteps) return;
     this.#evidence.slow = withoutRun(evidence);

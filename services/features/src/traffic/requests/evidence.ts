@@ -90,8 +90,14 @@ export function withStep(state: EvidenceState, step: EvidenceStep, usualShare: n
   // A usual bad answer lifts the score a little, and must not date the fault.
   const sinceMs = !isOpen && state.score < maxRise / 2 ? step.endMs : state.sinceMs;
   const next = { ...state, score, sinceMs, run, excused };
-  const isHarmful = score === limit || (isOpen && change === maxRise);
+  const isHarmful = isOpen ? change === maxRise || (score === limit && prolongsHarm(run, state.harm)) : score === limit;
   return isHarmful ? { ...next, isOpen: true, harm: { ...run, untilMs: step.endMs } } : next;
+}
+
+/** A time without a good answer prolongs the harm. A single bad answer among good answers may be a usual failure. */
+function prolongsHarm(run: Tally, harm = nothing): boolean {
+  const bad = run.bad - harm.bad;
+  return bad > 1 || bad === run.requests - harm.requests;
 }
 
 /**

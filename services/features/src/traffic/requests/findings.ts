@@ -109,10 +109,14 @@ function sitesOf(group: Group): string[] {
   return [...new Set(group.flatMap(({ sites }) => sites))];
 }
 
-/** The requests of one site are about that site's check. Other requests have a subject of their own above their sites. */
+/**
+ * The requests of one site are about that site's check. Other requests have a subject of their own above their sites. That
+ * includes the backends behind one port, so that the warning about one backend does not pass for the cause of another's harm.
+ */
 function subjectOf(group: Group, view: FinderView): SubjectId {
   const [site, other] = sitesOf(group);
-  if (site !== undefined && other === undefined) return subjectOfSite(site, group, view);
+  const hasNeighbours = countersBySite(view).get(site ?? '')?.some(({ name, sites }) => name !== group[0].name && sites.length === 1);
+  if (site !== undefined && other === undefined && (hasNeighbours !== true || group[0].name === site)) return subjectOfSite(site, group, view);
   return subjectId('check', '', requestSubjectPrefix + group[0].name);
 }
 

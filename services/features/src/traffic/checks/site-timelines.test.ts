@@ -1,0 +1,56 @@
+import { expect, it } from 'vitest';
+import type { FinderView } from '../../core/finder.js';
+import type { CountedRequests } from '../../records/request-counts.js';
+import { Availability } from './availability.js';
+import { SiteTimelines } from './site-timelines.js';
+import type { CheckVerdict } from './verdicts.js';
+
+const at = (seconds: number): number => Date.UTC(2027, 0, 10, 12) + 1_000 * seconds;
+/** A fifth of the requests fail from second 300 to second 450. */
+const broken: Partial<CountedRequests> = {
+  state: 'doubtful',
+  alarm: { sign: 'failed', isCritical: false, sinceMs: at(330), requests: 500, bad: 100 },
+  harmUntilMs: at(450),
+};
+
+/** The probes of the site `shop` always pass. */
+function countedShop(sites = ['shop']) {
+  const availability = new Availability(null);
+  const timelines = new SiteTimelines(availability);
+  const verdicts = [{ check: { id: 1, name: 'shop' }, state: 'up', places: [], affected: [] }] as unknown as CheckVerdict[];
+  const healthy = { name: 'shop', sites, state: 'usual', seconds: 300, requests: 900, usual: { failed: 0 }, alarm: null };
+  const publish = (seconds: number, byNode: Record<string, Partial<CountedRequests>>): void => {
+    const view = {
+      nodes: Object.keys(byNode).map((id) => ({ id, state: 'alive' })),
+      record: (_kind: unknown, id: string) => ({ atMs: at(seconds), counters: [{ ...healthy, ...byNode[id] }] }),
+      localTime: (_node: string, timeMs: number) => timeMs,
+    };
+    timelines.update(verdicts, view as unknown as FinderView, { monotonicMs: 1_000 * seconds, wallMs: at(seconds) });
+  };
+  for (const seconds of [0, 200]) publish(seconds, { a: {} });
+  return { availability, timelines, publish };
+}
+
+it.each([
+  ['its only router', ['shop'], {}, 'partly-failing', 540, 510],
+  ['one of two routers', ['shop'], { b: {} }, 'partly-failing', 540, 525],
+  ['a counter that it shares', ['blog', 'shop'], {}, 'unknown', 390, 390],
+])("a site's failures at %s count from their first step to their last", (_, sites, others, state, observed, up) => {
+  const { availability, timelines, publish } = countedShop(sites);
+  publish(450, { a: broken, ...others });
+  publish(540, { a: { harmUntilMs: at(450) }, ...others });
+  expect(timelines.spansOf('shop', at(540)).map((span) => [Date.parse(span.start), span.state])).toEqual([
+    [at(0), 'good'],
+    [at(300), state],
+    [at(450), 'good'],
+  ]);
+  expect(availability.totalsOf('shop', 'day', at(540))).toMatchObject({ observedSeconds: observed, upSeconds: expect.closeTo(up) });
+});
+
+it("good counts outlast their router's machine, and a probe that passed beside a broken path proves nothing", () => {
+  const { timelines, publish } = countedShop();
+  publish(450, { b: broken });
+  expect(timelines.passesOf('shop', []).at(-1)).toMatchObject({ lastMs: at(200), isOfRequests: true });
+  const probes = { firstMs: at(0), lastMs: at(440), maxPauseMs: 60_000 };
+  expect(Math.max(...timelines.passesOf('shop', [probes]).map(({ lastMs }) => lastMs))).toBe(at(300));
+});
