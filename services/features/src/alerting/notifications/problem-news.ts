@@ -350,7 +350,9 @@ export class ProblemNews {
 
   #presentAs(role: Present['role'], state: Present['state']): Present {
     const { finding } = this;
-    const harm = isOutage(finding) ? 'outage' : kindOf(finding.cause).isSymptom === true ? 'mild' : undefined;
+    // Slow requests that begin to fail are news, although they stay one finding and a warning.
+    const isGrave = isOutage(finding) || finding.cause === 'requests-failing';
+    const harm = isGrave ? 'outage' : kindOf(finding.cause).isSymptom === true ? 'mild' : undefined;
     return { role, state, harm, hasWorsened: this.#hasWorsened, isUnsilenced: this.wasSilenced };
   }
 
