@@ -165,7 +165,7 @@ it('behind an IngressRoute, a release that breaks one path is one message with i
   const [chart] = (await fleet.api('getIncidentReport', { params: { id } })).report.charts;
   expect(chart?.title).toBe('Failed requests beyond the usual');
   expect(Math.max(...(chart?.values ?? []).map(Number))).toBeCloseTo(0.15, 1);
-  expect(chart?.values.slice(-12)).toEqual(Array(12).fill(0));
+  expect(chart?.values.slice(-120 / chart.stepSeconds).filter((value) => value !== 0)).toEqual([]);
 });
 
 it('the visitors of a site that is in maintenance, removed or asleep page nobody, and a later fault is still told', async () => {

@@ -76,3 +76,21 @@ it('the calendar months begin with the days that an earlier release has stored',
     { month: '2027-01', observedSeconds: 200, upSeconds: 180, durationMs: 20 },
   ]);
 });
+
+it('a new node adopts the uptime and the good times that most of its peers have, and only once', () => {
+  const period = { fromMs: Date.UTC(2027, 0, 10, 12), untilMs: Date.UTC(2027, 0, 10, 12, 10) };
+  const copies = [0.5, 0, 0.5].map((after) => {
+    const peer = new Availability(null);
+    peer.count('shop', period, { before: null, after, durationMs: 8 });
+    peer.goodTimesOf('shop').served = [after === 0 ? [70_000, 90_000] : [0, 60_000]];
+    return parseState(availabilityFile, formatState(availabilityFile, peer.histories))!;
+  });
+  const availability = new Availability(null);
+  availability.adopt(copies);
+  availability.adopt(copies);
+
+  const totals = { observedSeconds: 600, upSeconds: 300, durationMs: 8 };
+  expect(availability.totalsOf('shop', 'day', period.untilMs)).toEqual(totals);
+  expect(availability.monthsOf('shop')).toMatchObject([totals]);
+  expect(availability.goodTimesOf('shop').served).toEqual([[0, 60_000]]);
+});

@@ -2,22 +2,25 @@
  * The availability and the mean duration of each check over the last day, month and year, and in each calendar month.
  *
  * Every node sums up the timeline of each check (timeline.ts), under the check's name. The figures therefore do not depend
- * on which nodes probe, and they outlast an edit of the check. The probers publish their totals once an hour, and a node
- * that has joined later or was away fills its gaps from these totals.
+ * on which nodes probe, and they outlast an edit of the check. A node that has joined later or was away
+ * adopts the histories of its peers. Peers of releases up to 0.7.0 hand on no history, so the probers also publish their
+ * totals once an hour, from which a node fills its remaining gaps.
  */
 import type { Now } from '@starling/gossip';
 import { maxChecks } from '../../core/policy/limits.js';
 import type { FinderView } from '../../core/finder.js';
+import { confirmedEntries } from '../../core/replicated/confirmed-entries.js';
 import { type StateDeclaration, stored } from '../../core/state.js';
 import { median } from '../../core/verdicts/attempts.js';
 import { checkTotalsKind, type SpanName, spanNames, type Totals } from './record.js';
+import { type GoodTimes, noteGoodTime } from './counted-harm.js';
 import type { Period } from './timeline.js';
 import { type CheckVerdict, findEntry } from './verdicts.js';
 
 /** `index` is the slot's start in Unix time, divided by its length. `durationSum` is milliseconds times `upSeconds`. */
 type Slot = [index: number, observedSeconds: number, upSeconds: number, durationSum: number];
 /** The index of a slot in `calendar` counts the months in UTC since the year 0. Releases before 0.7.0 have no such slots. */
-type History = Record<SpanName, Slot[]> & { calendar?: Slot[] };
+type History = Record<SpanName, Slot[]> & GoodTimes & { calendar?: Slot[] };
 export type Histories = Map<string, History>;
 
 /** A span consists of the present slot and the `count` - 1 slots before it. */
@@ -30,6 +33,7 @@ const calendarMonths = 13;
 /** A removed check keeps its history until this many checks have one. */
 const maxHistories = 3 * maxChecks;
 const fillIntervalMs = 60_000;
+const minAdoptedSeconds = 20;
 const minGapSeconds = 600;
 /** In the first minutes of an hour, the probers' totals may still include a slot that has just left the span. */
 const publicationMs = 300_000;
@@ -41,16 +45,20 @@ export const availabilityFile: StateDeclaration<Histories, (History & { name: st
   maxBytes: 2 ** 20,
   content: 'availability of checks',
   schema: stored.list(
-    stored.object({ name: stored.text, day: slotList, month: slotList, year: slotList }, { calendar: slotList }),
+    stored.object(
+      { name: stored.text, day: slotList, month: slotList, year: slotList },
+      { calendar: slotList, served: slotList },
+    ),
   ),
   toStored: (histories) => {
     const round = (slots: readonly Slot[]): Slot[] => slots.map((slot) => slot.map(Math.round) as Slot);
-    return [...histories].map(([name, { day, month, year, calendar }]) => ({
+    return [...histories].map(([name, { day, month, year, calendar, served }]) => ({
       name,
       day: round(day),
       month: round(month),
       year: round(year),
       ...(calendar && { calendar: round(calendar) }),
+      ...(served && { served }),
     }));
   },
   fromStored: (entries) => {
@@ -59,9 +67,15 @@ export const availabilityFile: StateDeclaration<Histories, (History & { name: st
     );
     if (!isComplete) return null;
     return new Map(
-      entries.map(({ name, day, month, year, calendar }) => [
+      entries.map(({ name, day, month, year, calendar, served }) => [
         name,
-        { day, month, year, ...(calendar && { calendar }) },
+        {
+          day,
+          month,
+          year,
+          ...(calendar && { calendar }),
+          ...(served && { served: served.filter(({ length }: readonly number[]) => length === 2) }),
+        },
       ]),
     );
   },
@@ -99,6 +113,41 @@ export class Availability {
       const totals = { observedSeconds: observedShare * seconds, upSeconds: upShare * seconds, durationMs };
       for (const span of spanNames) addTo(history, span, indexAt(span, startMs), totals);
       startMs = endMs;
+    }
+  }
+
+  goodTimesOf(name: string): GoodTimes {
+    return this.#historyOf(name);
+  }
+
+  /** Takes each slot of which the peers have observed more than this node has. */
+  adopt(copies: readonly Histories[]): void {
+    const names = confirmedEntries(
+      copies.map((copy) => [...copy.keys()]),
+      String,
+      () => 0,
+    );
+    for (const name of names.slice(-maxHistories)) {
+      const history = this.#historyOf(name);
+      const others = copies.map((copy) => copy.get(name));
+      history.calendar = withAdopted(
+        calendarOf(history),
+        others.map((other) => other?.calendar ?? []),
+        calendarMonths,
+      );
+      for (const span of spanNames)
+        history[span] = withAdopted(
+          history[span],
+          others.map((other) => other?.[span] ?? []),
+          spans[span].count + 1,
+        );
+      const served = others.map((other) => other?.served ?? []);
+      for (const time of confirmedEntries(
+        served,
+        ([, lastMs]) => String(Math.round(lastMs / 10_000)),
+        ([firstMs]) => -firstMs,
+      ))
+        noteGoodTime(history, ...time);
     }
   }
 
@@ -168,6 +217,19 @@ export class Availability {
     if (this.histories.size > maxHistories) this.histories.delete(this.histories.keys().next().value as string);
     return history;
   }
+}
+
+/** Nodes count a slot up to one step apart, so a slot is replaced only by a slot with clearly more observed time. */
+function withAdopted(own: readonly Slot[], copies: readonly (readonly Slot[])[], maxSlots: number): Slot[] {
+  const slots = new Map(own.map((slot) => [slot[0], slot]));
+  // The rank has both times, so that a copy with a false uptime is not the median.
+  for (const slot of confirmedEntries(
+    copies,
+    ([index]) => String(index),
+    ([, observed, up]) => observed + up,
+  ))
+    if (slot[1] > (slots.get(slot[0])?.[1] ?? 0) + minAdoptedSeconds) slots.set(slot[0], [...slot]);
+  return [...slots.values()].sort((a, b) => b[0] - a[0]).slice(0, maxSlots);
 }
 
 function monthAt(unixMs: number): number {

@@ -16,17 +16,32 @@ type Clock = Pick<FinderView, 'localTime'>;
 
 /** The state `usual` describes the last two steps. */
 const usualMs = 2 * stepMs;
-const maxPasses = 30;
+const maxGoodTimes = 8;
+
+export interface GoodTimes {
+  /** The latest spans of Unix time in which visitors got their usual answers. These spans outlast the router's machine. */
+  served?: [firstMs: number, lastMs: number][];
+}
+
+/** Adds a span, and joins the spans that overlap it. */
+export function noteGoodTime(times: GoodTimes, firstMs: number, lastMs: number): void {
+  const { served = [] } = times;
+  const overlapping = served.filter(([fromMs, untilMs]) => fromMs <= lastMs && untilMs >= firstMs);
+  const endsMs = [firstMs, lastMs, ...overlapping.flat()].map((timeMs) => Math.max(0, Math.round(timeMs)));
+  const others = served.filter((span) => !overlapping.includes(span));
+  others.push([Math.min(...endsMs), Math.max(...endsMs)]);
+  times.served = others.sort((a, b) => a[1] - b[1]).slice(-maxGoodTimes);
+}
 
 export class CountedHarm {
   present: Evidence['harms'] = new Map();
   readonly #timeline: Timeline;
   #entered = new Map<string, Entered>();
-  /** The latest times in which visitors got their usual answers, by their end. These times outlast the router's machine. */
-  readonly #passes = new Map<number, PassSeries>();
+  readonly #goodTimes: () => GoodTimes;
 
-  constructor(timeline: Timeline) {
+  constructor(timeline: Timeline, goodTimes: () => GoodTimes) {
     this.#timeline = timeline;
+    this.#goodTimes = goodTimes;
   }
 
   apply(counters: readonly PlacedCounter[], view: Clock, nowMs: number): void {
@@ -67,7 +82,14 @@ export class CountedHarm {
     const alarms = [...this.#entered.values()].filter(({ harm }) => !harm.isShared || ofProbes.length === 0);
     const harmMs = Math.min(...alarms.map(({ fromMs }) => fromMs));
     if (alarms.length === 0 || ofProbes.some(({ lastMs }) => lastMs < harmMs + usualMs)) return ofProbes;
-    return [...this.#passes.values(), ...ofProbes]
+    const { served = [] } = this.#goodTimes();
+    const ofRequests = served.map(([firstMs, lastMs]) => ({
+      firstMs,
+      lastMs,
+      maxPauseMs: usualMs,
+      isOfRequests: true,
+    }));
+    return [...ofRequests, ...ofProbes]
       .map((series) => ({ ...series, lastMs: Math.min(series.lastMs, harmMs) }))
       .filter(({ firstMs, lastMs }) => firstMs < lastMs);
   }
@@ -82,11 +104,9 @@ export class CountedHarm {
   }
 
   #notePasses({ node, state, atMs, servedSinceMs, servedUntilMs = 0 }: PlacedCounter, { localTime }: Clock): void {
-    const note = (firstMs: number, lastMs: number): void =>
-      void this.#passes.set(lastMs, { firstMs, lastMs, maxPauseMs: usualMs, isOfRequests: true });
-    if (state === 'usual') note(atMs - usualMs, atMs);
-    if (servedSinceMs !== undefined) note(localTime(node, servedSinceMs), localTime(node, servedUntilMs));
-    while (this.#passes.size > maxPasses) this.#passes.delete(Math.min(...this.#passes.keys()));
+    if (state === 'usual') noteGoodTime(this.#goodTimes(), atMs - usualMs, atMs);
+    if (servedSinceMs !== undefined)
+      noteGoodTime(this.#goodTimes(), localTime(node, servedSinceMs), localTime(node, servedUntilMs));
   }
 }
 

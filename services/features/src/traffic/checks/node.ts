@@ -156,6 +156,11 @@ export const checksFeatureWith = <Table extends SettingTable>(
       saved: await context.state(votesFile),
       savedAvailability: await context.state(availabilityFile),
     });
+    const { availability } = checks;
+    context.handOver(availabilityFile, {
+      current: () => availability.histories,
+      adopt: (copies) => availability.adopt(copies),
+    });
     network.onRecord(policyStatusKind, () => checks.onMembersChanged());
     network.onRecord(entrancesKind, (node, list) =>
       context.guard(() => entrances?.onList(node, list).forEach((name) => checks.probeSoon(name))),

@@ -82,7 +82,7 @@ export class OwnChecks {
   readonly #options: OwnChecksOptions;
   readonly memory = new VerdictMemory();
   readonly timelines: SiteTimelines;
-  readonly #availability: Availability;
+  readonly availability: Availability;
   readonly #assigner = new Assigner();
   /** The findings and the graph both ask for the verdicts of one view. */
   readonly #verdictsByView = new WeakMap<FinderView, CheckVerdict[]>();
@@ -114,8 +114,8 @@ export class OwnChecks {
     const { clock, scheduler, probe, publish, policy, entrances } = options;
     const saved = options.saved.loaded;
     this.#options = options;
-    this.#availability = new Availability(options.savedAvailability.loaded);
-    this.timelines = new SiteTimelines(this.#availability);
+    this.availability = new Availability(options.savedAvailability.loaded);
+    this.timelines = new SiteTimelines(this.availability);
     this.#ownDelay = new OwnDelay(options);
     this.#steadyVotes = new SteadyVotes(options);
     const raisedRates = new RaisedRates();
@@ -188,7 +188,7 @@ export class OwnChecks {
     this.memory.update(verdicts, now.monotonicMs);
     const listed = verdicts.slice(0, maxChecks + maxListedEntrances);
     this.timelines.update(listed, view, now);
-    this.#availability.fill(listed, view, now);
+    this.availability.fill(listed, view, now);
     if (verdicts.length > 0) this.#trackAvailability();
     this.#probeInside(verdicts);
     this.#testUplink(outsideVerdicts(verdicts, view), now);
@@ -227,12 +227,12 @@ export class OwnChecks {
   }
 
   totalsOf(name: string): Readonly<Record<SpanName, Totals>> {
-    const over = (span: SpanName): Totals => this.#availability.totalsOf(name, span, this.#options.clock.now().wallMs);
+    const over = (span: SpanName): Totals => this.availability.totalsOf(name, span, this.#options.clock.now().wallMs);
     return { day: over('day'), month: over('month'), year: over('year') };
   }
 
   monthsOf(name: string): MonthTotals[] {
-    return this.#availability.monthsOf(name);
+    return this.availability.monthsOf(name);
   }
 
   /** Probes the checks above a new fault soon, to learn whether the fault does harm. */
@@ -406,7 +406,7 @@ export class OwnChecks {
     if (this.#isAvailabilityTracked) return;
     this.#isAvailabilityTracked = true;
     const { savedAvailability, scheduler, entrances, publish } = this.#options;
-    savedAvailability.track(() => this.#availability.histories, totalsIntervalMs);
+    savedAvailability.track(() => this.availability.histories, totalsIntervalMs);
     const publishTotals = (): void => {
       const names = new Set(this.names);
       const own = [...this.#assigned, ...(entrances?.checks ?? [])].filter(({ name }) => names.has(name));

@@ -19,7 +19,7 @@ import {
   sumOf,
 } from '../../records/request-counts.js';
 import type { Availability } from './availability.js';
-import { CountedHarm } from './counted-harm.js';
+import { CountedHarm, type GoodTimes } from './counted-harm.js';
 import { type Evidence, Timeline } from './timeline.js';
 import { type CheckPlace, type CheckVerdict, localVerdictOf } from './verdicts.js';
 
@@ -100,7 +100,8 @@ class Site {
     this.timeline = new Timeline((period, before, after) =>
       availability?.count(name, period, { before, after, durationMs: this.#durationMs }),
     );
-    this.counted = new CountedHarm(this.timeline);
+    const unsaved: GoodTimes = {};
+    this.counted = new CountedHarm(this.timeline, () => availability?.goodTimesOf(name) ?? unsaved);
   }
 
   get present(): Evidence {
