@@ -200,7 +200,7 @@ it('the visitors of a site that is in maintenance, removed or asleep page nobody
   expect(texts).not.toMatch(/Critical|requests to|night/);
 
   works!.brokenShare = night!.brokenShare = 0.2;
-  await fleet.run('4m');
+  await fleet.run('3m');
   const failing = fleet.findings().filter(({ cause }) => cause === 'requests-failing');
   expect(failing.map(({ name }) => name).sort()).toEqual(['night.example', 'works.example']);
 });
@@ -215,17 +215,17 @@ it("long requests warn nobody, and one site's slow answers hide neither its own 
   await expectTexts(fleet, '5m', /^Warning: requests to blog on web-1 are slow/);
   shop.brokenShare = 0.25;
   await expectTexts(fleet, '5m', /^Warning: requests to shop on web-1 are failing/);
+  // A long pause of the shop's visitors must not make its warning critical.
+  shop.perSecond = 0;
   blog.brokenShare = 0.25;
   await expectTexts(fleet, '5m', /^\w+: requests to blog on web-1 are failing/);
 });
 
 it('one message says that a site answers at its router but not at its public address, and only if that is so', async () => {
-  const prepare = (machine: Machine): void => void countRequests(machine, 'nginx', { 'shop.example': { perSecond: 0 } });
+  const prepare = (machine: Machine): void =>
+    void countRequests(machine, 'nginx', { 'shop.example': { perSecond: 0 } });
   const fleet = await Fleet.start({
-    machines: [
-      { name: 'web-1', isSender: true, services: [nginx], prepare },
-      { name: 'db-1' },
-    ],
+    machines: [{ name: 'web-1', isSender: true, services: [nginx], prepare }, { name: 'db-1' }],
     aliases: { 'shop.example': 'web-1' },
     policy: { checks: { shop: { url: 'http://shop.example/' } } },
     settings: { STARLING_ENTRANCES: 'notify' },

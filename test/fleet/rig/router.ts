@@ -31,11 +31,8 @@ export interface Answer {
 
 export const metricsPort = 9_100;
 const tickSeconds = 5;
-/**
- * Visitors come in bursts and pauses. Each factor of the mean rate holds for 10 s, so a router's steps get between nothing and
- * twice the mean.
- */
-const rhythm = [1, 3, 1, 0, 0, 0, 0, 2, 1, 0.5, 0.5, 3, 1];
+/** Visitors come in bursts and pauses. Each factor of the mean rate holds for 10 s. A story may add longer pauses. */
+const rhythm = [2, 0, 0, 3, 1, 0, 1];
 const usualFailureShare = 0.002;
 const buckets = [0.1, 0.3, 1.2, 5];
 const accessLog = '/var/log/nginx/access.log';

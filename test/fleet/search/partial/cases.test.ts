@@ -11,7 +11,7 @@ it('the check of a public name gets the changes behind its router, and its faili
 
 it("the slow requests of a backend get the changes behind the check of its router's port", async () => {
   const steps = [{ at: 60, act: 'slow-pages', on: 'all' }] as const;
-  expect(await expectRightAnswers({ seed: 4, parts: ['traefik', 'files'], steps, end: 480 })).toEqual([
+  expect(await expectRightAnswers({ seed: 4, parts: ['traefik', 'files'], steps, end: 280 })).toEqual([
     expect.stringMatching(/^Warning: requests to shop on host-1 are slow.*\n1\. Changed .*\/srv\/app\/current/),
   ]);
 });

@@ -11,8 +11,8 @@ export interface Visit {
   readonly isHarmed: boolean;
 }
 
-/** A router is read every 30 s, and the visitors pause for up to 40 s. */
-const edgeSeconds = 75;
+/** A router is read every 30 s, and the visitors pause for up to 20 s. */
+const edgeSeconds = 50;
 /** A faint fault is dated only to within some of its failures. */
 const edgeFailures = 5;
 
@@ -33,7 +33,9 @@ export async function falseFigures(fleet: Fleet, visits: readonly Visit[]): Prom
   const least = entries.reduce((sum, entry) => sum + lostSecondsOf(visitsDuring(entry, visits)), 0);
   const most = lostSecondsOf(visits, ({ hasFailed }) => hasFailed);
   if (lost < 0.7 * least || lost > 1.3 * most + edgeSeconds * worstShareOf(visits))
-    texts.push(`the uptime on ${from} lacks ${Math.round(lost)} s, and the truth is ${Math.round(least)} to ${Math.round(most)} s`);
+    texts.push(
+      `the uptime on ${from} lacks ${Math.round(lost)} s, and the truth is ${Math.round(least)} to ${Math.round(most)} s`,
+    );
   return texts;
 }
 

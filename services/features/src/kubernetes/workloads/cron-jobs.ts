@@ -48,7 +48,8 @@ export class CronJobReporter {
       const { name, succeededAtMs, isSuspended, activeJobs } = cronJob;
       if (succeededAtMs === null || isSuspended) return [];
       const report = known.get(name);
-      if (report?.isOverdue === true && report.sinceMs > succeededAtMs) return { ...report, reason: report.reason.startsWith(unendingRun) ? unendingRun : '' };
+      if (report?.isOverdue === true && report.sinceMs > succeededAtMs)
+        return { ...report, reason: report.reason.startsWith(unendingRun) ? unendingRun : '' };
       const wait = nextWait(cronJob, previous.get(name), report?.sinceMs, nowMs);
       this.#waits.set(name, wait);
       const endedRuns = wait.runsMs.filter((runMs) => activeJobs.every((job) => dueAtMsOf(job) > runMs));

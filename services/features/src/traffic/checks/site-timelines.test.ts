@@ -17,8 +17,18 @@ const broken: Partial<CountedRequests> = {
 function countedShop(sites = ['shop']) {
   const availability = new Availability(null);
   const timelines = new SiteTimelines(availability);
-  const verdicts = [{ check: { id: 1, name: 'shop' }, state: 'up', places: [], affected: [] }] as unknown as CheckVerdict[];
-  const healthy = { name: 'shop', sites, state: 'usual', seconds: 300, requests: 900, usual: { failed: 0 }, alarm: null };
+  const verdicts = [
+    { check: { id: 1, name: 'shop' }, state: 'up', places: [], affected: [] },
+  ] as unknown as CheckVerdict[];
+  const healthy = {
+    name: 'shop',
+    sites,
+    state: 'usual',
+    seconds: 300,
+    requests: 900,
+    usual: { failed: 0 },
+    alarm: null,
+  };
   const publish = (seconds: number, byNode: Record<string, Partial<CountedRequests>>): void => {
     const view = {
       nodes: Object.keys(byNode).map((id) => ({ id, state: 'alive' })),
@@ -44,7 +54,10 @@ it.each([
     [at(300), state],
     [at(450), 'good'],
   ]);
-  expect(availability.totalsOf('shop', 'day', at(540))).toMatchObject({ observedSeconds: observed, upSeconds: expect.closeTo(up) });
+  expect(availability.totalsOf('shop', 'day', at(540))).toMatchObject({
+    observedSeconds: observed,
+    upSeconds: expect.closeTo(up),
+  });
 });
 
 it("good counts outlast their router's machine, and a probe that passed beside a broken path proves nothing", () => {

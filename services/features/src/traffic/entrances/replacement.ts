@@ -32,5 +32,6 @@ export function replacementTest(
   }
   const innerNames = new Set(checks.map(innerNameOf));
   return ({ name, hostName: site, path, ports }) =>
-    taken.has(name) || (!innerNames.has(name) && taken.has(site === null ? `port ${ports.http ?? ports.https}` : `${site} ${path}`));
+    taken.has(name) ||
+    (!innerNames.has(name) && taken.has(site === null ? `port ${ports.http ?? ports.https}` : `${site} ${path}`));
 }

@@ -115,8 +115,11 @@ function sitesOf(group: Group): string[] {
  */
 function subjectOf(group: Group, view: FinderView): SubjectId {
   const [site, other] = sitesOf(group);
-  const hasNeighbours = countersBySite(view).get(site ?? '')?.some(({ name, sites }) => name !== group[0].name && sites.length === 1);
-  if (site !== undefined && other === undefined && (hasNeighbours !== true || group[0].name === site)) return subjectOfSite(site, group, view);
+  const hasNeighbours = countersBySite(view)
+    .get(site ?? '')
+    ?.some(({ name, sites }) => name !== group[0].name && sites.length === 1);
+  if (site !== undefined && other === undefined && (hasNeighbours !== true || group[0].name === site))
+    return subjectOfSite(site, group, view);
   return subjectId('check', '', requestSubjectPrefix + group[0].name);
 }
 

@@ -9,7 +9,7 @@ export const requestKinds: FindingKinds = {
     valueName: 'badRequests',
     phrases: ['fails real requests', 'fail real requests'],
     meaning:
-      "For at least two minutes, a site's router has counted far more answers with a status from 500 on than usual, or far more visitors who stopped waiting. The finding is critical if half of the requests fail and the good answers have fallen too.",
+      "For at least two minutes, a site's router has counted far more answers with a status from 500 on than usual, or far more visitors who stopped waiting. The finding is critical if half of the usual requests fail and the good answers have fallen too.",
     advice:
       "Look for the failing paths in the router's access log. `STARLING_REQUESTS_CRITICAL` sets the share that is critical.",
   },
@@ -21,7 +21,7 @@ export const requestKinds: FindingKinds = {
     valueName: 'badRequests',
     phrases: ['answers real requests slowly', 'answer real requests slowly'],
     meaning:
-      "For at least two minutes, a site's router has counted far more answers that took over a second than usual, and at least a quarter of all answers.",
+      "For at least two minutes, a site's router has counted far more answers that took over a second than usual, at least a quarter of all answers, and fewer fast answers.",
     advice: 'Look at the load of the application, and at what it waits for.',
   },
 };

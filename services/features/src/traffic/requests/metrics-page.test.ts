@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { Counter } from './counts.js';
 import { maxPageBytes, MetricsPage, type PageOptions } from './metrics-page.js';
 
-/** The files are parts of the pages of real routers, which have served a shop and a blog for ten minutes. */
+/** The files are parts of the pages of real routers. */
 const recorded = (name: string): string =>
   readFileSync(new URL(`../../../src/traffic/requests/recorded/${name}.txt`, import.meta.url), 'latin1');
 
@@ -66,6 +66,13 @@ it.each([
   const buckets = [`0.5"} 1`, `${bound}"} 4`, `+Inf"} 7`].map((end) => `${name}_bucket{${labels},le="${end}\n`);
   expect(reader()(`${buckets.join('')}${name}_count{${labels}} 7\n`)).toMatchObject([
     { backend: 'shop/web', counts: { requests: 7, failed: 7, slow: 3 } },
+  ]);
+});
+
+it("Envoy's own 503 counts for the router, and a failing probe of its readiness does not", () => {
+  expect(reader()(recorded('envoy-1.40'))).toMatchObject([
+    { backend: 'httproute/shop/storefront/rule/0', counts: { requests: 35, failed: 5 } },
+    { isOfRouter: true, counts: { requests: 55, failed: 20 } },
   ]);
 });
 

@@ -12,7 +12,8 @@ it.each([
   const sites = {
     unserved,
     leavesSitesOut: blog === null,
-    attribute: (_router: Router, { isOfRouter }: Counter) => (isOfRouter ? { name: 'router', sites: [], isOfRouter } : blog),
+    attribute: (_router: Router, { isOfRouter }: Counter) =>
+      isOfRouter ? { name: 'router', sites: [], isOfRouter } : blog,
     has: () => true,
     isFailing: (site: string) => unserved.has(site),
     isClosed: () => false,
