@@ -21,7 +21,7 @@ export { Findings } from './core/findings.js';
 export { allExceptions, type ExceptionSwitch } from './core/exceptions.js';
 export * from './platform/machine/index.js';
 export * from './platform/scheduler.js';
-export type { LostTime } from './platform/stall-meter.js';
+export { followStalls, type LostTime } from './platform/stall-meter.js';
 export { podAnnotationsField, repositoryFieldOf } from './platform/kubernetes/cluster.js';
 export { quoteFilePath, withoutAddresses } from './platform/foreign-text.js';
 export * from './host/metrics/index.js';

@@ -140,14 +140,14 @@ it('subtracts the age of a sample from the deadline', () => {
 
 it('does not count the time in which its own process was suspended', () => {
   fc.assert(
-    fc.property(fc.integer({ min: 5_000, max: 600_000 }), fc.boolean(), (pauseMs, isTold) => {
+    fc.property(fc.integer({ min: 5_000, max: 600_000 }), (pauseMs) => {
       const watched = watching();
       for (let i = 0; i < 10; i++) {
         watched.rig.advance(intervalMs);
         watched.arrive();
       }
       watched.rig.nowMs += pauseMs;
-      if (isTold) watched.rig.feed({ type: 'stalled', milliseconds: pauseMs });
+      watched.rig.feed({ type: 'stalled', milliseconds: pauseMs });
       watched.rig.advance(limits.suspicionPeriods * intervalMs - 50);
       expect(watched.states()).toEqual(['alive']);
       expect(timeUntil(watched, 'suspect')).toBeLessThanOrEqual(10 * intervalMs);

@@ -38,7 +38,6 @@ import type { SeedList } from './seed-list.js';
 import type { Machine } from '../platform/machine/machine.js';
 import type { Probes } from '../platform/probes/probes.js';
 import type { Scheduler } from '../platform/scheduler.js';
-import type { LostTime } from '../platform/stall-meter.js';
 import type { Heir, State, StateDeclaration, StoredFile, StoredFileOptions } from './state.js';
 import type { Explanation, NamedFacts } from './rules/record.js';
 
@@ -152,8 +151,6 @@ export interface FeatureContext<Settings = unknown> {
    * calls `stop`.
    */
   readonly scheduler: Scheduler;
-  /** The time in which this process did not run, although work was due. */
-  readonly lostTime: LostTime;
   /** Loads state that survives a restart. The node saves the state after it has called `stop`. */
   readonly state: <Value, Stored>(declaration: StateDeclaration<Value, Stored>) => Promise<State<Value>>;
   /** Hands a state on to the nodes that are new or were away, so that the state outlasts every machine. */

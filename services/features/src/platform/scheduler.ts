@@ -11,6 +11,8 @@ export interface Task {
 }
 
 export interface Scheduler {
+  /** The time in which the process did not run, although work was due. */
+  readonly lostTime: LostTime;
   /** Runs the work once, after the delay. */
   after(delayMs: number, work: () => unknown): Task;
   /**
@@ -107,6 +109,7 @@ export class TimerScheduler implements Scheduler {
     try {
       // Earlier work may cancel later work, in which case `delete` returns false.
       for (const entry of due) {
+        this.#stallMeter.onTaskStarted(entry.dueAtMs);
         if (this.#entries.delete(entry)) entry.work();
         if (this.#clock.now().monotonicMs > latestMs + maxSliceMs) break;
       }
@@ -134,6 +137,10 @@ export class TaskGroup implements Scheduler {
   constructor(scheduler: Scheduler, onError: (error: unknown) => void) {
     this.#scheduler = scheduler;
     this.#onError = onError;
+  }
+
+  get lostTime(): LostTime {
+    return this.#scheduler.lostTime;
   }
 
   after(delayMs: number, work: () => unknown): Task {

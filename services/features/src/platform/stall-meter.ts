@@ -1,6 +1,7 @@
 /**
  * Measures the time that this process loses. The scheduler tells the meter when its timer is due, and a timer that is long
- * overdue is a stall. The failure detector, the transports and the finding `overloaded` all read this meter.
+ * overdue is a stall. The failure detector, the transports, the notifier, the probes and the finding `overloaded` all read
+ * this meter.
  */
 import type { Now } from '@starling/gossip';
 
@@ -13,12 +14,28 @@ export interface LostTime {
   totalMs(): number;
   /** Returns the longest of the latest stalls since `totalMs` returned the given sum, or 0. */
   longestStallSince(totalMs: number): number;
+  /** Returns the sum of all delays so far, including the delays that are too short for a stall. */
+  totalLagMs(): number;
+  /** Returns how late the running task of the scheduler has started. */
+  taskLagMs(): number;
+}
+
+/** Returns a function that returns the longest stall since its previous call, or 0. */
+export function followStalls(lostTime: LostTime): () => number {
+  let seenMs = lostTime.totalMs();
+  return () => {
+    const beforeMs = seenMs;
+    seenMs = lostTime.totalMs();
+    return seenMs === beforeMs ? 0 : lostTime.longestStallSince(beforeMs);
+  };
 }
 
 export class StallMeter implements LostTime {
   readonly #clock: { now(): Now };
   #dueAtMs = Number.POSITIVE_INFINITY;
   #totalMs = 0;
+  #shortDelaysMs = 0;
+  #taskLagMs = 0;
   #stalls: readonly { readonly totalBeforeMs: number; readonly durationMs: number }[] = [];
 
   constructor(clock: { now(): Now }) {
@@ -29,7 +46,20 @@ export class StallMeter implements LostTime {
   expectRun(dueAtMs: number): void {
     const nowMs = this.#clock.now().monotonicMs;
     this.#countStall(nowMs);
+    this.#shortDelaysMs += Math.max(0, nowMs - this.#dueAtMs);
     this.#dueAtMs = Math.max(dueAtMs, nowMs);
+  }
+
+  onTaskStarted(dueAtMs: number): void {
+    this.#taskLagMs = Math.max(0, this.#clock.now().monotonicMs - dueAtMs);
+  }
+
+  taskLagMs(): number {
+    return this.#taskLagMs;
+  }
+
+  totalLagMs(): number {
+    return this.#totalMs + this.#shortDelaysMs + Math.max(0, this.#clock.now().monotonicMs - this.#dueAtMs);
   }
 
   totalMs(): number {

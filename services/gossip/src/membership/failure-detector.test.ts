@@ -247,7 +247,7 @@ it('does not count a stall of this process as an interval between heartbeats', (
   expect(suspectedAfter(5_000)).toBe(suspectedAfter(0));
 });
 
-it('counts a stall once, although both the driver and the next check notice it', () => {
+it('moves a deadline by no more than the length of a stall', () => {
   const rig = new CoreRig();
   const connection = rig.connect(toyKey(11, 1));
   rig.push(connection, [firstBundleOf(origin)]);

@@ -43,9 +43,6 @@ export class FailureDetector {
   #graceUntilMs = 0;
   /** When this node was last without any peer. */
   #cutOffAtMs = Number.NEGATIVE_INFINITY;
-  #checkedAtMs = 0;
-  /** Time from the last check to the next check, as it was planned then. */
-  #checkIntervalMs = 0;
   #startedAtMs = 0;
   /** The origins that had failed in an earlier life of this node, until their records are restored. */
   readonly #failedBefore = new Set<NodeId>();
@@ -57,7 +54,7 @@ export class FailureDetector {
   }
 
   start(): void {
-    this.#checkedAtMs = this.#startedAtMs = this.#context.nowMs;
+    this.#startedAtMs = this.#context.nowMs;
     this.#schedule();
   }
 
@@ -190,8 +187,6 @@ export class FailureDetector {
    */
   onStalled(milliseconds: number): void {
     const earliestMs = this.#context.nowMs + limits.readAfterStallMs;
-    // So that the next check, late because of this stall, does not report it again.
-    this.#checkedAtMs += milliseconds;
     for (const origin of this.#context.origins.all()) {
       if (!origin.isPresent || origin.excusedStallMs >= limits.stallBudgetMs) continue;
       origin.excusedStallMs += Math.ceil(milliseconds);
@@ -225,11 +220,8 @@ export class FailureDetector {
   }
 
   checkDeadlines(): void {
-    const { nowMs, protocolPeriodMs, origins, peers } = this.#context;
+    const { nowMs, origins, peers } = this.#context;
     if (peers.connected().length === 0) this.#cutOffAtMs = nowMs;
-    const lateMs = nowMs - this.#checkedAtMs - Math.max(protocolPeriodMs, this.#checkIntervalMs);
-    if (lateMs > 2 * protocolPeriodMs) this.onStalled(lateMs);
-    this.#checkedAtMs = nowMs;
     // One pass over all origins serves the three steps below, since each pass fetches every origin from memory.
     const unusual = origins.all().filter(({ state, deadlineMs }) => state !== 'alive' || deadlineMs <= nowMs);
     const isKnown = (origin: Origin): boolean => origins.get(origin.id) === origin;
@@ -404,8 +396,8 @@ export class FailureDetector {
 
   #schedule(): void {
     const { timers, nowMs, isIdle, protocolPeriodMs } = this.#context;
-    this.#checkIntervalMs = isIdle ? this.#untilIdleCheckMs() : protocolPeriodMs / 2;
-    timers.set('detect', nowMs + this.#checkIntervalMs);
+    const intervalMs = isIdle ? this.#untilIdleCheckMs() : protocolPeriodMs / 2;
+    timers.set('detect', nowMs + intervalMs);
   }
 
   /** An idle node checks rarely, but a vigilant node does not miss a deadline. */

@@ -197,7 +197,7 @@ export class Driver {
 
   #onTimer(): void {
     this.#timer = null;
-    if (this.#nowMs() - this.#timerAtMs > limits.lagMs) this.#inputs.push({ type: 'lagged' });
+    if (this.#options.scheduler.lostTime.taskLagMs() > limits.lagMs) this.#inputs.push({ type: 'lagged' });
     this.#processInputs();
   }
 

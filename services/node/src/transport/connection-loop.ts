@@ -2,9 +2,9 @@
  * Processes the connections of one socket: each once per turn of the event loop in which something happened to it, and
  * when its deadline comes.
  */
-import type { Task } from '@starling/features/node';
+import { followStalls, type Task } from '@starling/features/node';
 import type { ConnectionId } from '@starling/gossip';
-import { systemClock, systemScheduler } from '../clock.js';
+import { systemScheduler } from '../clock.js';
 import { requestCollection, residentBytes, residentLimitBytes } from './native-memory.js';
 import type { QuicConnection } from './quic-connection.js';
 import { authenticatePeer } from './peer-authentication.js';
@@ -52,8 +52,7 @@ export class ConnectionLoop {
   readonly #residentLimitBytes = residentLimitBytes(transportLimits.maxResidentBytes);
   #timer: Task | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;
-  /** On `systemClock`, which includes sleep. */
-  #lastActiveAtMs = 0;
+  readonly #takeStallMs = followStalls(systemScheduler.lostTime);
   #stopped = false;
 
   constructor(options: ConnectionLoopOptions) {
@@ -62,7 +61,8 @@ export class ConnectionLoop {
 
   /** To be called for each new connection. */
   start(connection: QuicConnection): void {
-    if (this.#options.connections.size === 1) this.#lastActiveAtMs = systemClock.now().monotonicMs;
+    // A stall before the first connection is no reason to close that connection.
+    if (this.#options.connections.size === 1) this.#takeStallMs();
     this.schedule(connection);
   }
 
@@ -315,14 +315,11 @@ export class ConnectionLoop {
 
   /**
    * Closes every connection after this process was suspended (SIGSTOP, a sleeping machine) for longer than the idle timeout.
-   * The peers have given the connections up; without this, it would take another idle timeout to notice. A socket with
-   * connections is active more often than that, since keep-alives are due.
+   * The peers have given the connections up; without this, it would take another idle timeout to notice.
    */
   #detectSuspension(): void {
-    const nowMs = systemClock.now().monotonicMs;
-    const wasSuspended = nowMs - this.#lastActiveAtMs > transportLimits.idleMs;
-    this.#lastActiveAtMs = nowMs;
-    if (!wasSuspended) return;
+    // A stall counts from the first timer that was due, so the silence may have begun one keep-alive earlier.
+    if (this.#takeStallMs() + transportLimits.keepAliveMs <= transportLimits.idleMs) return;
     for (const connection of this.#all())
       this.close(connection, transportCloseCodes.expired, closeReasons.wasSuspended);
   }

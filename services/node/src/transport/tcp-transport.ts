@@ -6,7 +6,7 @@ import { constants, type X509Certificate } from 'node:crypto';
 import { type AddressInfo, connect as connectTcp, createServer, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import * as tls from 'node:tls';
-import type { Task } from '@starling/features/node';
+import { followStalls, type Task } from '@starling/features/node';
 import {
   type Address,
   type ConnectionId,
@@ -21,7 +21,7 @@ import { type Handshake, HandshakeGuard } from '@starling/runtime/http';
 import { BaseTransport } from './base-transport.js';
 import { authenticatePeer } from './peer-authentication.js';
 import { applicationProtocol, signatureAlgorithms } from './tls-parameters.js';
-import { systemClock, systemScheduler } from '../clock.js';
+import { systemScheduler } from '../clock.js';
 import { SourceRateLimiter } from './source-rate-limiter.js';
 import { TcpConnection } from './tcp-connection.js';
 import { decodeSetup, frameTypes, type QuicObstacle, setupFrame } from './tcp-frames.js';
@@ -78,7 +78,7 @@ class TcpTransport extends BaseTransport<TcpConnection, TcpTransportOptions> {
   readonly #dirty = new Set<TcpConnection>();
   #tls: TlsState | null = null;
   #timer: Task | undefined;
-  #checkedAtMs = 0;
+  readonly #takeStallMs = followStalls(systemScheduler.lostTime);
 
   constructor(server: Server, options: TcpTransportOptions) {
     super(options, server.address() as AddressInfo);
@@ -207,7 +207,8 @@ class TcpTransport extends BaseTransport<TcpConnection, TcpTransportOptions> {
     socket.on('close', () => this.remove(connection));
     this.add(connection);
     if (this.connections.size === 1) {
-      this.#checkedAtMs = systemClock.now().monotonicMs;
+      // A stall before the first connection is no reason to close that connection.
+      this.#takeStallMs();
       this.#timer = systemScheduler.every(transportLimits.tcpCheckMs, () => this.#check());
     }
     return connection;
@@ -349,11 +350,9 @@ class TcpTransport extends BaseTransport<TcpConnection, TcpTransportOptions> {
   /** Looks at the deadlines of all connections. */
   #check(): void {
     const nowMs = performance.now();
-    const { monotonicMs } = systemClock.now();
-    const delayMs = monotonicMs - this.#checkedAtMs - transportLimits.tcpCheckMs;
-    this.#checkedAtMs = monotonicMs;
+    const stallMs = this.#takeStallMs();
     for (const connection of this.connections.values()) {
-      if (delayMs > transportLimits.idleMs)
+      if (stallMs > transportLimits.idleMs)
         this.end(connection, transportCloseCodes.expired, closeReasons.wasSuspended);
       this.#checkOne(connection, nowMs);
     }

@@ -113,7 +113,6 @@ function featureContext(
   });
   return {
     settings: settings.features,
-    lostTime: base.scheduler.lostTime,
     self: {
       id: identity.nodeId,
       name,

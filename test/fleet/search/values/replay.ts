@@ -7,6 +7,7 @@ import { type ExceptionSwitch, type FeatureContext, Findings, readSinks } from '
 import type { Now } from '@starling/gossip';
 import type { GraphPart } from '../../../../services/features/src/core/causes/subject.js';
 import { Deliveries } from '../../../../services/features/src/alerting/notifications/deliveries.js';
+import { StallMeter } from '../../../../services/features/src/platform/stall-meter.js';
 import { Notifier } from '../../../../services/features/src/alerting/notifications/notifier.js';
 import { emptyState } from '../../../../services/features/src/alerting/notifications/stored-state.js';
 import type { RecordKind } from '../../../../services/features/src/records/record-kind.js';
@@ -132,6 +133,7 @@ class ReplayedSender {
     return new Notifier({
       self: { id, name, cluster: 'starling' },
       clock: this.#clock,
+      scheduler: { lostTime: new StallMeter(this.#clock) },
       network: { ...this.#network, onRecord: () => undefined },
       problems: this.#findings.problems,
       exceptions,

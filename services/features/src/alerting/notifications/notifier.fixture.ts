@@ -6,6 +6,7 @@ import type { AsOf, Finding, NodeStatus } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import type { Observation } from '../../core/incidents/outcome.js';
 import type { Problem } from '../../core/incidents/problem.js';
+import { StallMeter } from '../../platform/stall-meter.js';
 import { ProblemTracker } from '../../core/incidents/tracker.js';
 import type { Route } from '../../core/policy/sections/routes.js';
 import type { RecordKind } from '../../records/record-kind.js';
@@ -62,6 +63,7 @@ export class SenderNetwork {
   readonly receivers = { chat: new FakeReceiver(), other: new FakeReceiver(), heartbeat: new FakeReceiver() };
   /** The receivers that a notifying node gets at its next start. */
   addresses: string;
+  readonly #stallMeters = new Map<string, StallMeter>();
   readonly #records = new Map<string, unknown>();
   readonly #listeners = new Map<
     string,
@@ -121,9 +123,12 @@ export class SenderNetwork {
       return tracker.open();
     };
     if (this.hasEarlyFindings) open();
+    const lostTime = new StallMeter({ now });
+    this.#stallMeters.set(id, lostTime);
     const notifier: Notifier = new Notifier({
       self: { id, name: id, cluster: 'starling' },
       clock: { now },
+      scheduler: { lostTime },
       network: {
         asOf,
         statuses,
@@ -183,6 +188,7 @@ export class SenderNetwork {
     const createdAtMs = Date.UTC(2026, 11, 23) + this.nowMs;
     this.#after(this.recordDelayMs, () => this.senders.forEach((other) => other.onPushed(id, createdAtMs)));
     notifier.update();
+    this.#stallMeters.get(id)?.expectRun(this.nowMs + 1_000);
   }
 
   #after(delayMs: number, run: () => void): void {

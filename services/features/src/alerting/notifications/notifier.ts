@@ -4,6 +4,7 @@ import type { NodeId } from '@starling/gossip';
 import type { Route } from '../../core/policy/sections/routes.js';
 import type { FeatureContext, KnownNetwork, OwnNode } from '../../core/feature.js';
 import { majorityClockOf } from '../../core/replicated/member-entries.js';
+import { followStalls } from '../../platform/stall-meter.js';
 import { receiverNameOf, type Sink, sinkIdOf } from './addresses.js';
 import { LostSenders, mayBeOfBrokenLine } from './broken-line.js';
 import { presentConventions } from './conventions.js';
@@ -30,6 +31,7 @@ import { WakeUp } from './wake-up.js';
 export interface NotifierOptions
   extends OutletOptions, Pick<FeatureContext, 'explainEnd' | 'publish' | 'guard' | 'clock'> {
   readonly problems: Pick<FeatureContext['problems'], 'open' | 'ended' | 'resume'>;
+  readonly scheduler: Pick<FeatureContext['scheduler'], 'lostTime'>;
   readonly exceptions?: FeatureContext['exceptions'];
   readonly self: Pick<OwnNode, 'id' | 'name' | 'cluster'>;
   readonly network: Pick<KnownNetwork, 'asOf' | 'statuses' | 'record' | 'onRecord'>;
@@ -75,6 +77,7 @@ export class Notifier {
   /** The notifications that were the first alert about their problem when they were queued. */
   readonly #firstAlerts = new WeakSet<Announcement>();
   readonly #wakeUp: WakeUp;
+  readonly #takeStallMs: () => number;
   readonly #lostSenders = new LostSenders();
   readonly #senderDelay = new SenderDelay();
   /** The destinations that the previous run did not have, until they have got the open incidents. */
@@ -105,6 +108,7 @@ export class Notifier {
     );
     this.#turns = new Turns(self.id);
     this.#wakeUp = new WakeUp(options.clock.now());
+    this.#takeStallMs = followStalls(options.scheduler.lostTime);
     this.#sendsFromMs = this.#nowMs + notificationTimes.startMs;
     this.#outlets = new Outlets(options, this.#counts, this.#nowMs);
     this.#newOutlets =
@@ -145,9 +149,11 @@ export class Notifier {
     }));
   }
 
-  /** Call this method every few seconds. A long gap between calls tells the notifier that the machine was suspended. */
+  /** Call this method every few seconds, so that the notifier learns of a stall or a suspend soon after its end. */
   onTick(): void {
-    this.#wakeUp.onRunning(this.#options.clock.now());
+    const stallMs = this.#takeStallMs();
+    this.#wakeUp.onRunning(this.#options.clock.now(), stallMs);
+    for (const turns of this.#allTurns) turns.onStalled(stallMs, this.#nowMs);
   }
 
   /**
@@ -221,6 +227,10 @@ export class Notifier {
 
   get #receiverNames(): string[] {
     return [...new Set(this.#options.sinks.map(({ name }) => receiverNameOf(name)))];
+  }
+
+  get #allTurns(): Turns[] {
+    return [this.#turns, ...this.#outlets.all.map(({ debts }) => debts.turns)];
   }
 
   get #nowMs(): number {
@@ -478,8 +488,7 @@ export class Notifier {
     if (JSON.stringify(state) === JSON.stringify(this.#published)) return;
     publish(senderKind, state, { isUrgent: this.#published !== null });
     this.#published = state;
-    for (const turns of [this.#turns, ...this.#outlets.all.map(({ debts }) => debts.turns)])
-      turns.claim(state.sending, this.#nowMs);
+    for (const turns of this.#allTurns) turns.claim(state.sending, this.#nowMs);
   }
 
   #store(): void {

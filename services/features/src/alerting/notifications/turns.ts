@@ -14,8 +14,8 @@ export const turnMs = 5_000;
  * This limit holds for all turns together.
  */
 const maxExtraTurnMs = 40_000;
-/** A node that holds a claim runs every second. After a longer gap it was stalled, and its claim may not have left it. */
-const minStallMs = 2_500;
+/** After a stall of this length, a claim of this node may not have reached the other senders yet. */
+const minStallMs = 1_500;
 /**
  * How many nodes retry a failed notification and repeat alerts to Alertmanager, in case one node cannot reach the
  * service.
@@ -65,7 +65,6 @@ export class Turns {
    * time at which it first told them.
    */
   #ownClaims: ReadonlyMap<string, { atMs: number; wasRenewed: boolean }> = new Map();
-  #updatedAtMs = 0;
 
   constructor(self: NodeId) {
     this.#self = self;
@@ -82,8 +81,6 @@ export class Turns {
   update(others: readonly NodeId[], states: ReadonlyMap<NodeId, SenderState>, nowMs: number): void {
     if (others.length !== this.#others.length || others.some((id, i) => id !== this.#others[i])) this.#orders.clear();
     this.#others = others;
-    if (nowMs - this.#updatedAtMs >= minStallMs) this.#renewClaims(nowMs);
-    this.#updatedAtMs = nowMs;
     const claimants = new Map<string, NodeId>();
     for (const [sender, { sending }] of states)
       for (const cause of sending) {
@@ -103,7 +100,8 @@ export class Turns {
    * Repeats the wait after each claim, so that this node first reads what has arrived during a stall. The wait is repeated
    * only once, because a node that always stalls must still send.
    */
-  #renewClaims(nowMs: number): void {
+  onStalled(stallMs: number, nowMs: number): void {
+    if (stallMs < minStallMs) return;
     for (const claim of this.#ownClaims.values())
       if (!claim.wasRenewed) Object.assign(claim, { atMs: nowMs, wasRenewed: true });
   }

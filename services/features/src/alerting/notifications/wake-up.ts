@@ -33,12 +33,13 @@ export class WakeUp {
   }
 
   /**
-   * Detects that the process was suspended. Call this every few seconds. The wall clock is checked too, since the
-   * monotonic clock stops in a paused virtual machine.
+   * Takes the longest stall since the previous call. A jump of the wall clock counts as a pause too, since the monotonic
+   * clock stops in a paused virtual machine, which therefore measures no stall.
    */
-  onRunning(now: Now): void {
+  onRunning(now: Now, stallMs: number): void {
     const { monotonicMs, wallMs } = now;
-    const pauseMs = Math.max(monotonicMs - this.#lastRun.monotonicMs, wallMs - this.#lastRun.wallMs);
+    const clockJumpMs = wallMs - this.#lastRun.wallMs - (monotonicMs - this.#lastRun.monotonicMs);
+    const pauseMs = Math.max(stallMs, clockJumpMs);
     this.#lastRun = now;
     if (pauseMs < wakeUpLimits.minPauseMs) return;
     const isStarved = pauseMs < wakeUpLimits.maxWaitMs && monotonicMs - this.#pausedAtMs < wakeUpLimits.starvedMs;

@@ -11,7 +11,7 @@ async function serviceTimeWith(lateMs: number, isOverloaded = true) {
     timer = { dueAtMs: nowMs + delayMs, onExpiry };
     return { cancel: () => (timer = undefined) };
   });
-  const delay = Object.assign(new OwnDelay({ clock, scheduler }), { isOverloaded });
+  const delay = Object.assign(new OwnDelay({ scheduler }), { isOverloaded });
   const [, serviceTimeOf] = await delay.during(async () => {
     for (let next = timer; next !== undefined && nowMs < 1_980; next = timer) {
       nowMs = next.dueAtMs + lateMs;

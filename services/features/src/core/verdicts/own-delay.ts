@@ -2,7 +2,6 @@
  * Tells the slowness of a service from the delay that a busy machine adds to its own probes. A surge of traffic keeps the
  * probers busy just when the service is slow, so a busy prober must still report a slow service.
  */
-import type { Now } from '@starling/gossip';
 import type { Scheduler, Task } from '../../platform/scheduler.js';
 
 /** Returns the part of a probe's duration that the service took, or null if this process was stalled for most of it. */
@@ -13,15 +12,11 @@ const tickMs = 25;
 export class OwnDelay {
   /** Only an overloaded machine pays for the measurement. */
   isOverloaded = false;
-  readonly #clock: { now(): Now };
   readonly #scheduler: Scheduler;
-  /** The sum of the times by which the ticks have come late. */
-  #lateMs = 0;
   #probes = 0;
-  #tick: { readonly task: Task; readonly dueAtMs: number } | undefined;
+  #tick: Task | undefined;
 
-  constructor({ clock, scheduler }: { readonly clock: { now(): Now }; readonly scheduler: Scheduler }) {
-    this.#clock = clock;
+  constructor({ scheduler }: { readonly scheduler: Scheduler }) {
     this.#scheduler = scheduler;
   }
 
@@ -31,26 +26,20 @@ export class OwnDelay {
    */
   async during<Result>(probe: () => Promise<Result>, isWanted = false): Promise<[Result, ServiceTimeOf]> {
     if (!this.isOverloaded && !isWanted) return [await probe(), (durationMs): number => durationMs];
-    this.#probes++;
-    const beforeMs = this.#restartTick();
+    const { lostTime } = this.#scheduler;
+    if (this.#probes++ === 0) this.#keepTicking();
+    const beforeMs = lostTime.totalLagMs();
     try {
       const result = await probe();
-      const delayMs = this.#restartTick() - beforeMs;
+      const delayMs = lostTime.totalLagMs() - beforeMs;
       return [result, (durationMs): number | null => (2 * delayMs > durationMs ? null : durationMs - delayMs)];
     } finally {
-      if (--this.#probes === 0) {
-        this.#tick?.task.cancel();
-        this.#tick = undefined;
-      }
+      if (--this.#probes === 0) this.#tick?.cancel();
     }
   }
 
-  /** Returns the lateness of all ticks so far, including the pending tick. */
-  #restartTick(): number {
-    const nowMs = this.#clock.now().monotonicMs;
-    this.#tick?.task.cancel();
-    this.#lateMs += Math.max(0, nowMs - (this.#tick?.dueAtMs ?? nowMs));
-    this.#tick = { task: this.#scheduler.after(tickMs, () => void this.#restartTick()), dueAtMs: nowMs + tickMs };
-    return this.#lateMs;
+  /** Keeps a task due at all times, because the scheduler sees a delay only if a task is due. */
+  #keepTicking(): void {
+    this.#tick = this.#scheduler.after(tickMs, () => this.#keepTicking());
   }
 }

@@ -147,10 +147,8 @@ class Mesh {
     const { clock, scheduler, links, isIdle, guard } = this.#context;
     const isSlow = isIdle() && this.#monitor.isCalm && this.#windowMs >= minIdleTicks * limits.idleCheckMs;
     const tickMs = isSlow ? untilTickMs(clock.now().wallMs, limits.idleCheckMs) : this.#windowMs / ticksPerWindow;
-    const dueMs = clock.now().monotonicMs + tickMs;
     scheduler.after(tickMs, () => {
-      const nowMs = clock.now().monotonicMs;
-      this.#lag.add(nowMs - dueMs, links.busyMs(), nowMs);
+      this.#lag.add(scheduler.lostTime.taskLagMs(), links.busyMs(), clock.now().monotonicMs);
       guard(() => this.#tick());
       this.#scheduleTick();
     });

@@ -56,7 +56,6 @@ export const membershipFeature: Feature<typeof settings> = {
     self,
     clock,
     scheduler,
-    lostTime,
     network,
     publish,
     state,
@@ -85,7 +84,7 @@ export const membershipFeature: Feature<typeof settings> = {
     });
     let isSlowed = false;
     await watchStalls(
-      { clock, scheduler, lostTime, publish, state },
+      { clock, scheduler, publish, state },
       (nowMs) => outageCounter.onStall(nowMs),
       () => isSlowed,
     );

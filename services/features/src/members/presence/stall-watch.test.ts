@@ -14,7 +14,7 @@ async function start(time: VirtualTime, disk: MemoryDirectory, isSlowed = false)
     urgencies.push(options?.isUrgent);
   };
   await watchStalls(
-    { clock: time, scheduler, lostTime: time.scheduler.lostTime, publish, state: disk.state },
+    { clock: time, scheduler, publish, state: disk.state },
     () => undefined,
     () => isSlowed,
   );

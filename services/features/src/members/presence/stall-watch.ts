@@ -31,13 +31,7 @@ export const stallsFile: StateDeclaration<readonly Stall[]> = {
 
 /** Publishes each stall of seconds, and each series of shorter stalls. The task shares the wake-ups of the keep-alives. */
 export async function watchStalls(
-  {
-    clock,
-    scheduler,
-    lostTime,
-    publish,
-    state,
-  }: Pick<FeatureContext, 'clock' | 'scheduler' | 'lostTime' | 'publish' | 'state'>,
+  { clock, scheduler, publish, state }: Pick<FeatureContext, 'clock' | 'scheduler' | 'publish' | 'state'>,
   onStall: (nowMs: number) => void,
   isSlowed: () => boolean,
 ): Promise<void> {
@@ -46,7 +40,7 @@ export async function watchStalls(
   let stalls = isStarved ? (saved.loaded ?? []) : [];
   if (isStarved) publish(stallsKind, stalls);
   let isTracked = false;
-  const takeStall = stallReaderOf(lostTime);
+  const takeStall = stallReaderOf(scheduler.lostTime);
   scheduler.every(limits.tickMs, () => {
     const { monotonicMs, wallMs } = clock.now();
     const durationMs = takeStall(monotonicMs);

@@ -27,7 +27,7 @@ async function probeSite(fields: object, statusOf: (requests: number[], now: num
     onOutcome: () => prober.votes().votes[0]?.outcome !== 'passed' && downAt.push(time.monotonicMs / 1_000),
     onQuality: () => undefined,
     onResolverFailure: () => undefined,
-    ownDelay: new OwnDelay({ clock: time, scheduler: time.scheduler }),
+    ownDelay: new OwnDelay({ scheduler: time.scheduler }),
   });
   prober.setChecks((await validPolicy({ checks: { api: { url: 'http://api/', ...fields } } })).checks);
   await time.advance(600_000);

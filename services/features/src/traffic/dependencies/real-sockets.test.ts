@@ -22,7 +22,11 @@ describe.runIf(hasSs).each(loopbacks)('a connection to %s', (address) => {
     const time = new VirtualTime();
     // The reader pauses within a large table, and nobody advances the time of this test.
     const idle = { cancel: () => undefined };
-    const scheduler: Scheduler = { after: (_delayMs, work) => (work(), idle), every: () => idle };
+    const scheduler: Scheduler = {
+      after: (_delayMs, work) => (work(), idle),
+      lostTime: new VirtualTime().scheduler.lostTime,
+      every: () => idle,
+    };
     const machine = openMachine({ host: openSystemHost(), root: '', clock: time, scheduler });
     const attempts: unknown[] = [];
     machine.host.watchOwnConnections?.(

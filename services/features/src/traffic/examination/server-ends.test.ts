@@ -11,7 +11,11 @@ import { VirtualTime } from '../../platform/virtual-time.fixture.js';
 import { ServerEnds } from './server-ends.js';
 
 const idle = { cancel: () => undefined };
-const withoutDelays: Scheduler = { after: (_delayMs, work) => (work(), idle), every: () => idle };
+const withoutDelays: Scheduler = {
+  after: (_delayMs, work) => (work(), idle),
+  lostTime: new VirtualTime().scheduler.lostTime,
+  every: () => idle,
+};
 
 function once(emitter: Server | Socket, event: string): Promise<unknown> {
   return new Promise((resolve) => emitter.once(event, resolve));
