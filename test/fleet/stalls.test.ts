@@ -20,12 +20,30 @@ it('a sender that freezes, runs for a moment and dies is not called back', async
   const fleet = await Fleet.start({ machines: hosts(3, () => ({ isSender: true })), warmUp: '30s' });
   const rankOf = (id: string): string => createHash('sha256').update(`incident\0${id}`).digest('hex');
   const first = fleet.machines.reduce((a, b) => (rankOf(a.node.key.id) < rankOf(b.node.key.id) ? a : b));
-  first.node.pause('32s');
-  await fleet.run('47s');
+  first.node.pause('50s');
+  await fleet.run('65s');
   first.cutPower();
   await fleet.run('20s');
   expect(fleet.findings()).toMatchObject([{ cause: 'missing', quietReasons: ['may-be-stalled'] }]);
-  await fleet.run('100s');
+  await fleet.run('110s');
   expect(fleet.findings().map(({ cause, isQuiet }) => [cause, isQuiet])).toEqual([['missing', undefined]]);
   expect(fleet.takeTexts()).toEqual([expect.stringContaining(`Critical: ${first.name} is missing`)]);
+});
+
+it.each([2, 3])('a first stall of twenty seconds pages nobody among %i machines', async (count) => {
+  const fleet = await Fleet.start({ machines: hosts(count), warmUp: '30s' });
+  fleet.machine('host-2').node.pause('20s');
+  await fleet.run('1m');
+  expect(fleet.takeTexts()).toEqual([]);
+});
+
+it('a killed node is told at once, and a node that stays frozen within 45 s', async () => {
+  const fleet = await Fleet.start({ machines: hosts(4), warmUp: '30s' });
+  fleet.machine('host-3').node.crash();
+  await fleet.run('20s');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Critical: host-3 is missing/)]);
+  await fleet.run('30s');
+  fleet.machine('host-4').node.pause('1h');
+  await fleet.run('45s');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Critical: host-4 is missing/)]);
 });

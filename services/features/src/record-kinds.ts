@@ -38,6 +38,7 @@ export {
 export { entrancesKind } from './records/entrances/record.js';
 export { reachedPortsKind } from './records/entrances/reached-ports.js';
 export { requestCountsKind } from './records/request-counts.js';
+export { listeningPeersKind } from './records/stalls.js';
 export { stallsKind } from './members/presence/overload.js';
 export { policyKind, policyStatusKind } from './core/policy/record.js';
 export { journalKind } from './past/changes/record.js';

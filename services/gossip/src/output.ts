@@ -118,7 +118,14 @@ export type EngineEvent =
       readonly direction: 'dialled' | 'accepted';
       readonly address: Address;
     }
-  | { readonly type: 'peer-down'; readonly connection: ConnectionId; readonly peer: NodeId; readonly reason: string }
+  | {
+      readonly type: 'peer-down';
+      readonly connection: ConnectionId;
+      readonly peer: NodeId;
+      readonly reason: string;
+      /** Set if the peer has stopped answering. */
+      readonly isLost?: true;
+    }
   /** The link became eager for the first origin, or lazy for the last. */
   | {
       readonly type: 'peer-push-changed';

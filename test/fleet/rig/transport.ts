@@ -111,7 +111,7 @@ export class FleetTransport implements Transport {
     const { network } = this.#machine;
     const target = network.find(address.replace(/:\d+$/, ''));
     const peer = target?.node.transport;
-    const isAnswered = peer !== undefined && network.random() >= this.#lossTo(peer) ** 3;
+    const isAnswered = peer !== undefined && network.random() >= this.#lossTo(peer, type === 'connect') ** 3;
     const hasSmallMtu = [this.#machine, target].some((end) => end && network.machinesWithSmallMtu.has(end.name));
     const isTooLarge = isAnswered && hasSmallMtu && type.startsWith('large-');
     await this.#process.sleep(isAnswered && !isTooLarge ? 2 * latencyMs : transportLimits.probeMs);
@@ -158,10 +158,11 @@ export class FleetTransport implements Transport {
     this.#isOpen = false;
   }
 
-  /** Returns the share of packets to the peer that get no answer. */
-  #lossTo(peer: FleetTransport): number {
+  /** Returns the share of packets to the peer that get no answer. The kernel answers also for a paused process. */
+  #lossTo(peer: FleetTransport, isAnsweredByKernel = false): number {
     const { network, timeline } = this.#machine;
-    const isListening = peer.#isOpen && peer.#process.isAlive && peer.#process.pausedUntilMs <= timeline.nowMs;
+    const isListening =
+      peer.#isOpen && peer.#process.isAlive && (isAnsweredByKernel || peer.#process.pausedUntilMs <= timeline.nowMs);
     if (!isListening) return 1;
     if ([this.#machine, peer.#machine].some((machine) => machine.node.certificate.notAfterMs < machine.wallMs()))
       return 1;

@@ -5,6 +5,9 @@
  * loses them, although every machine is up. So stalls lengthen the patience of the finders: while an absence is no longer
  * than recent stalls explain, the last records of the absent node still count as evidence, as if the node were alive. Its
  * finding `missing` exists from the verdict of the failure detector on, and sends no message while the patience lasts.
+ *
+ * A node cannot publish its first stall before that stall ends. So the finders are also patient, for a short time, with a
+ * node whose port still accepts connections.
  */
 import type { NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
@@ -54,17 +57,45 @@ export const stallsKind: RecordKind<readonly Stall[]> = {
   ...codecOf(field.list(stallField, stallLimits.maxPublished)),
 };
 
+/** A lost peer whose gossip port has still accepted a connection. */
+export interface ListeningPeer {
+  readonly node: NodeId;
+  /** The time of the loss: Unix time by the clock of the reporter. */
+  readonly atMs: number;
+}
+
+export const listeningLimits = {
+  /** The patience after the loss. It covers a stall of twenty seconds, and the new connection afterwards. */
+  waitMs: 25_000,
+  maxPublished: 4,
+} as const;
+
+const listeningField = field.object<ListeningPeer>({ node: field.text(64), atMs: field.time });
+
+export const listeningPeersKind: RecordKind<readonly ListeningPeer[]> = {
+  name: 'listening-peers',
+  number: 88,
+  priority: 'essential',
+  summary: 'The peers that have stopped answering, although their port still accepted a connection.',
+  examples: [[], [{ node: 'ab'.repeat(32), atMs: 1_800_000_000_000 }]],
+  ...codecOf(field.list(listeningField, listeningLimits.maxPublished)),
+};
+
 /** Returns the network without the absences that the stalls of either node explain. */
 export function withPatience(view: FinderView): NetworkSnapshot {
   const { cutOffSince, ...connected } = view.asOf;
   if (cutOffSince === undefined && !view.nodes.some(isSilent)) return view;
+  let listening: ReadonlySet<NodeId> | undefined;
+  const isExcused = (id: NodeId, absenceMs: number): boolean =>
+    absenceMs < allowedAbsenceMs(id, view) ||
+    (absenceMs < patience.maxMs && (listening ??= listeningNodesOf(view)).has(id));
   const nodes = view.nodes.map((node) =>
-    isSilent(node) && 1_000 * node.ageSeconds < allowedAbsenceMs(node.id, view) ? asAlive(node) : node,
+    isSilent(node) && isExcused(node.id, 1_000 * node.ageSeconds) ? asAlive(node) : node,
   );
   const cutOffMs = Date.parse(connected.time) - Date.parse(cutOffSince ?? '');
   const expectsPeer =
     cutOffSince !== undefined &&
-    nodes.some(({ id, state }) => id !== connected.node && state === 'alive' && cutOffMs < allowedAbsenceMs(id, view));
+    nodes.some(({ id, state }) => id !== connected.node && state === 'alive' && isExcused(id, cutOffMs));
   return { asOf: expectsPeer ? connected : view.asOf, nodes, record: view.record };
 }
 
@@ -84,6 +115,13 @@ export function recentStalls(published: readonly Stall[] | undefined, wallMs: nu
 function allowedAbsenceMs(node: NodeId, view: FinderView): number {
   const hasStalled = recentStallsOf(node, view).some(({ durationMs }) => durationMs >= stallLimits.minMs);
   return Math.max(hasStalled ? patience.minMs : 0, patienceMsWith(node, view));
+}
+
+function listeningNodesOf({ nodes, record, ageMs }: FinderView): Set<NodeId> {
+  const recent = nodes.flatMap(({ id }) =>
+    (record(listeningPeersKind, id) ?? []).filter(({ atMs }) => Math.abs(ageMs(id, atMs)) < listeningLimits.waitMs),
+  );
+  return new Set(recent.map(({ node }) => node));
 }
 
 function isSilent({ state, stopReason }: NodeStatus): boolean {

@@ -212,7 +212,13 @@ export class ConnectionManager {
     this.#outbox.forget(peer);
     if (peer.credentialFacts !== null) this.#listener.onDisconnected(peer.credentialFacts);
     if (!wasConnected) return this.#reportFailedHandshake(peer, reason);
-    this.#context.emit({ type: 'peer-down', connection: peer.connection, peer: peer.id ?? '', reason });
+    this.#context.emit({
+      type: 'peer-down',
+      connection: peer.connection,
+      peer: peer.id ?? '',
+      reason,
+      ...(isLost && { isLost }),
+    });
     this.#listener.onPeerDown(peer, isLost);
   }
 

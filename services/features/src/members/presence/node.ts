@@ -21,6 +21,7 @@ import { type OwnRenewal, withFailedRenewals, withoutUnreadyNodes } from './fail
 import { excusedAbsences, membershipFindings, plannedAbsences, withDelay } from './findings.js';
 import { flappingFindings, flappingGraph, outagesKind } from './flapping.js';
 import { joiningFindings } from './joining.js';
+import { watchLostPeers } from './listening-peers.js';
 import { OutageCounter } from './outage-counter.js';
 import { ownExpiryFindings, reconnectMs, withoutOutdatedWarning } from './own-expiry.js';
 import {
@@ -57,6 +58,7 @@ export const membershipFeature: Feature<typeof settings> = {
     clock,
     scheduler,
     network,
+    links,
     publish,
     state,
     policy,
@@ -88,6 +90,7 @@ export const membershipFeature: Feature<typeof settings> = {
       (nowMs) => outageCounter.onStall(nowMs),
       () => isSlowed,
     );
+    const followPeers = watchLostPeers({ clock, links, publish }, () => isSlowed);
     // A sender publishes its counters of messages after each delivery.
     network.onRecord(notificationsKind, (node) => (node === self.id ? outageCounter.onDelivery() : undefined));
     /** Why a peer rejected this node's last attempt to connect. Reset to null when any record arrives from a peer. */
@@ -136,6 +139,7 @@ export const membershipFeature: Feature<typeof settings> = {
       readings: () => sharedNameReadings(self, network.statuses()),
       onEvent: (event, now) => {
         if (event.type === 'slowdown-changed') isSlowed = event.factor > 1;
+        followPeers(event);
         const outages = outageCounter.onEvent(event, now);
         if (outages !== null) publish(outagesKind, outages, { isUrgent: true });
         if (event.type === 'dial-failed' || event.type === 'peer-down')
