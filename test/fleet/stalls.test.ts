@@ -1,6 +1,8 @@
 /** Deaths while nodes stall. overload.test.ts has the stories of the finding `overloaded`. */
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
+import { isThorough } from '../support/repetitions.js';
+import { maxDeathMessageMs, playRandomStalls } from './random-stalls.js';
 import { Fleet } from './rig/fleet.js';
 import { hosts } from './rig/layouts.js';
 
@@ -46,4 +48,13 @@ it('a killed node is told at once, and a node that stays frozen within 45 s', as
   fleet.machine('host-4').node.pause('1h');
   await fleet.run('45s');
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Critical: host-4 is missing/)]);
+});
+
+// With the seed 1038, the message about a return falls due after the death, which no stalling sender has noticed yet.
+const seeds = isThorough ? Array.from({ length: 300 }, (_, index) => 1_001 + index) : [1_038];
+
+it.each(seeds)('a death amid random stalls is told in time, and is not taken back (seed %i)', async (seed) => {
+  const { toldAfterMs, falseReturns, falseDeaths, story } = await playRandomStalls(seed);
+  expect(toldAfterMs, story).toBeLessThanOrEqual(maxDeathMessageMs);
+  expect([...falseReturns, ...falseDeaths], story).toEqual([]);
 });

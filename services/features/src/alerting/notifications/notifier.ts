@@ -82,10 +82,10 @@ export class Notifier {
   readonly #senderDelay = new SenderDelay();
   /** The destinations that the previous run did not have, until they have got the open incidents. */
   #newOutlets: readonly Outlet[];
-  #otherSenders: ReadonlySet<NodeId> = new Set();
   #sendsFromMs: number;
   #restsUntilMs = 0;
   #hasAbsentNodes = false;
+  #view: SenderView | undefined;
   #conventions = presentConventions;
   #routing: Routing | null = null;
   #published: SenderState | null = null;
@@ -161,7 +161,7 @@ export class Notifier {
    * sent without being asked. `origin` is the message's author, and `createdAtMs` is by the author's clock.
    */
   onPushed(origin: NodeId, createdAtMs: number): void {
-    if (this.#otherSenders.has(origin)) this.#senderDelay.onRecord(origin, createdAtMs, this.#options.clock.now());
+    if (this.#view?.senders.has(origin)) this.#senderDelay.onRecord(origin, createdAtMs, this.#options.clock.now());
   }
 
   /**
@@ -170,12 +170,12 @@ export class Notifier {
   update(): void {
     const { self, network, heartbeat } = this.#options;
     const view = senderViewOf(self.id, network, this.#options.clock.now().wallMs);
+    this.#view = view;
     this.#hasAbsentNodes = view.hasAbsentNodes;
     this.#restsUntilMs = this.#nowMs + restingIntervalMs;
     // A line that was dead for an earlier message says nothing about the next message.
     for (const { line, queue } of this.#outlets.all) if (!view.hasAbsentNodes || queue.isEmpty) line.onRequest(false);
     this.#conventions = view.conventions;
-    this.#otherSenders = view.senders;
     this.#senderDelay.keepOnly(view.senders);
     this.onTick();
     const isStale = this.#wakeUp.isViewStale(self.id, () => network.statuses(), this.#nowMs);
@@ -386,6 +386,7 @@ export class Notifier {
   #isReady({ debts }: Outlet, announcement: Announcement): boolean {
     const { finding, status } = announcement;
     if (status === 'begun' && this.#plan.isSilenced(finding)) return false;
+    if (this.#wakeUp.doubtsReturn(announcement, this.#options.self.id, this.#view, this.#nowMs)) return false;
     // An alert that has waited for a retry is no longer true if its problem is over. The end will take its place.
     const waitedMs = this.#nowMs - (this.#queuedAtMs.get(announcement) ?? Number.NEGATIVE_INFINITY);
     if (status === 'begun' && waitedMs >= queueLimits.retryMs[0] && this.#plan.isEnding(finding)) return false;

@@ -204,3 +204,17 @@ it.each([4, 5, 6])('a late cause is told once, although one sender has seen it %
     expect(network.told).toEqual(['begun check-down:shop', 'begun a service-errors (new-cause)']);
   }
 });
+
+it('a stalling sender calls a machine back only when it has just heard that machine', async () => {
+  const network = await SenderNetwork.start(1);
+  network.findings = [findingOf('a', 'missing')];
+  await network.run(20);
+  network.publish('sender-0', stallsKind, [{ atMs: Date.UTC(2026, 11, 23) + network.nowMs, durationMs: 8_000 }]);
+  network.set('a', { ageSeconds: 12 });
+  network.findings = [];
+  await network.run(90);
+  expect(network.told).toEqual(['begun a missing']);
+  network.set('a', { ageSeconds: 1 });
+  await network.run(3);
+  expect(network.told).toEqual(['begun a missing', 'ended a missing']);
+});

@@ -1,6 +1,8 @@
 /** Holds notifications back after a start or a suspend, until this node's outdated picture of the network has been refreshed. */
 import type { AsOf, NodeStatus } from '@starling/contract';
-import type { Now } from '@starling/gossip';
+import { limits, type NodeId, type Now } from '@starling/gossip';
+import type { MessageItem } from './message.js';
+import type { SenderView } from './sender-view.js';
 
 export const wakeUpLimits = {
   /** A process that did not run for this time was suspended or stalled. */
@@ -12,6 +14,8 @@ export const wakeUpLimits = {
   maxWaitMs: 120_000,
   /** A node that stalls again within this time is starved. It is never up to date, so it does not wait to be. */
   starvedMs: 5 * 60_000,
+  /** A stalling node trusts the news that another node runs for this long. */
+  freshMs: 5_000,
 } as const;
 
 type Member = Pick<NodeStatus, 'id' | 'state' | 'ageSeconds'>;
@@ -49,6 +53,25 @@ export class WakeUp {
 
   hasPausedSince(monotonicMs: number): boolean {
     return this.#pausedAtMs >= monotonicMs;
+  }
+
+  /**
+   * Returns true if a message must not call a machine back yet. A stalling sender notices a death late, so it calls a machine
+   * back only just after it has heard that machine.
+   */
+  doubtsReturn(
+    { finding, status, note }: MessageItem,
+    self: NodeId,
+    view: SenderView | undefined,
+    nowMs: number,
+  ): boolean {
+    if (status !== 'ended' || note !== undefined || finding.cause !== 'missing' || finding.node === self) return false;
+    const node = view?.nodeOf(finding.node);
+    if (node === undefined || node.state === 'left' || view?.stallMsOf(self) === 0) return false;
+    const ageMs = 1_000 * node.ageSeconds;
+    // News that has waited in a socket during a pause merely looks new.
+    const hasWaited = this.hasPausedSince(nowMs - ageMs - limits.readAfterStallMs);
+    return node.state !== 'alive' || ageMs > wakeUpLimits.freshMs || hasWaited;
   }
 
   /** Returns true after a suspend, until fresh news has arrived from every node that is believed to be running. */
