@@ -138,7 +138,8 @@ const principles: readonly Objection[] = [
     reason: 'The shop is down while the node of its machine keeps stalling, although the CPUs are not busy.',
     verdict: 'The node of this machine has stalled, so it cannot show that this fault did the harm.',
     leavesDoubt: true,
-    applies: ({ victim, hasLateEvidence }) => hasLateEvidence === true && isOutage(victim.finding),
+    applies: ({ victim, hasLateEvidence }) =>
+      hasLateEvidence === true && (isOutage(victim.finding) || victim.subject.type === 'cluster'),
   },
 ];
 

@@ -8,7 +8,7 @@
  *     node-2: pods cannot resolve names; the other machines can
  *     the API server is slow for all machines: 3.0 s instead of 20 ms
  */
-import type { NodeStatus } from '@starling/contract';
+import type { AsOf, NodeStatus } from '@starling/contract';
 import { readDuration, readOneOf, readText, setting } from '@starling/runtime';
 import type { Feature } from '../../core/feature.js';
 import { watcherCount } from '../../records/kubernetes/agreement.js';
@@ -22,6 +22,7 @@ import { clusterGraph } from './graph.js';
 import { Leases } from './leases.js';
 import { ClusterProber } from './prober.js';
 import { healthFile } from './saved-health.js';
+import { currentViewOf } from '../../core/finder.js';
 import { derived } from '../../records/derived.js';
 
 const settings = {
@@ -68,8 +69,11 @@ export const clusterHealthFeature: Feature<typeof settings> = {
     const leases = cluster && new Leases(cluster, self.labels()['machine'] ?? self.name);
     const isAhead = ({ id, state }: NodeStatus): boolean =>
       id < self.id && state === 'alive' && network.record(machinesKind, id)?.scope === cluster?.scope;
+    // A starved node keeps losing its peers. Such a node is not cut off, and its probes still count.
+    const asOf = (): AsOf => (network.asOf().cutOffSince === undefined ? network.asOf() : currentViewOf(network).asOf);
     const prober = new ClusterProber({
       ...context,
+      network: { nodeCount: () => network.nodeCount(), asOf },
       domain,
       hostIp: context.settings.kubernetesHostIp,
       apiServer: machine.apiServer ?? null,
@@ -78,9 +82,7 @@ export const clusterHealthFeature: Feature<typeof settings> = {
       saved: await context.state(healthFile),
       // A node that is cut off has the lowest id that it can see, but must not add to the load of the API server.
       leases: () =>
-        leases !== null &&
-        network.asOf().cutOffSince === undefined &&
-        network.statuses().filter(isAhead).length < watcherCount
+        leases !== null && asOf().cutOffSince === undefined && network.statuses().filter(isAhead).length < watcherCount
           ? leases
           : null,
     });
