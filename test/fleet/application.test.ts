@@ -1,7 +1,8 @@
 /** The faults of an application on Kubernetes, with all default times: each outage is one incident, with its cause first. */
 import { expect, it } from 'vitest';
 import { runsEverything } from '../support/repetitions.js';
-import { playFault } from './rig/circumstances.js';
+import { chooseCircumstance, playFault } from './rig/circumstances.js';
+import { expectToldUnderStalls } from './rig/starvation.js';
 import { MadeUpCluster } from './rig/cluster.js';
 import type { Duration } from './rig/time.js';
 
@@ -102,6 +103,8 @@ it.each(faults)('one incident names the cause if %s (with a check: %s)', async (
   const cluster = await startShop(isChecked, {}, 0);
   const { fleet } = cluster;
   const warmUp = (): Promise<void> => fleet.run(learningTime);
+  if (chooseCircumstance() === 'stalled')
+    return expectToldUnderStalls({ fleet, warmUp, plant: () => stage(cluster) }, [message]);
   const messages = await playFault({ fleet, cluster, warmUp, plant: () => stage(cluster), duration: '3m' });
   const texts = messages.map(({ text }) => text);
   expect(texts.at(-1), fleet.describe()).toMatch(

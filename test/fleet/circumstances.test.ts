@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { chooseCircumstance, playFault } from './rig/circumstances.js';
 import { Fleet } from './rig/fleet.js';
 import { application, nginx, postgresql } from './rig/layouts.js';
+import { expectToldUnderStalls } from './rig/starvation.js';
 
 it.each([chooseCircumstance('twice')])('a locked database is the first lead, played %s', async (circumstance) => {
   const fleet = await Fleet.start({
@@ -15,7 +16,10 @@ it.each([chooseCircumstance('twice')])('a locked database is the first lead, pla
     policy: { checks: { shop: { url: 'http://lb-1/' } } },
   });
   const plant = (): void => void (fleet.machine('db-1').service('postgresql').isBlocked = true);
-  const messages = await playFault({ fleet, warmUp: () => fleet.run('4m'), plant, duration: '150s' }, circumstance);
+  const warmUp = (): Promise<void> => fleet.run('4m');
+  if (circumstance === 'stalled')
+    return expectToldUnderStalls({ fleet, warmUp, plant }, [/postgresql .*on db-1 keeps its clients waiting/]);
+  const messages = await playFault({ fleet, warmUp, plant, duration: '150s' }, circumstance);
   expect(
     messages.map(({ text }) => text),
     fleet.describe(),

@@ -1,7 +1,8 @@
 /** The faults and the ordinary acts of a Kubernetes cluster of three machines, with all default times. */
 import type { WorkloadsResponse } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { playFault } from './rig/circumstances.js';
+import { chooseCircumstance, playFault } from './rig/circumstances.js';
+import { expectToldUnderStalls } from './rig/starvation.js';
 import { MadeUpCluster, type PodFault } from './rig/cluster.js';
 import type { Duration } from './rig/time.js';
 
@@ -144,6 +145,8 @@ it.for(faults)('one message within three minutes says that %s', async ([, stage,
   const { fleet } = cluster;
   // The usual duration of a request is learned from five probes.
   const warmUp = (): Promise<void> => fleet.run(message.source.includes('API server is slow') ? '150s' : '1m');
+  if (chooseCircumstance() === 'stalled')
+    return expectToldUnderStalls({ fleet, warmUp, plant: () => stage(cluster) }, [message]);
   const messages = await playFault({ fleet, cluster, warmUp, plant: () => stage(cluster), duration: '3m' });
   const earlierMessages = fleet.messages.length - messages.length;
   // A node that has lost the network cannot reach the receiver either.

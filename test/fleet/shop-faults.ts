@@ -1,7 +1,8 @@
 /** Plants root faults under a shop of three tiers, amid unrelated changes, and reads the messages that people get. */
 import { describeFinding } from '@starling/contract';
 import { expect } from 'vitest';
-import { playFault } from './rig/circumstances.js';
+import { chooseCircumstance, playFault } from './rig/circumstances.js';
+import { expectToldUnderStalls } from './rig/starvation.js';
 import { Fleet } from './rig/fleet.js';
 import { scheduleJob } from './rig/jobs.js';
 import { shop, shopChecks } from './rig/layouts.js';
@@ -182,6 +183,11 @@ export async function expectOneMessageEach(faults: readonly Fault[], seed: numbe
   const plant = (): void => {
     for (const fault of faults) fleet.after(Math.round(20_000 * fleet.random()), () => fault.plant(fleet));
   };
+  if (chooseCircumstance() === 'stalled')
+    return expectToldUnderStalls(
+      { fleet, warmUp, plant },
+      faults.map(({ cause }) => cause),
+    );
   const messages = await playFault({ fleet, warmUp, plant, duration: '4m' });
 
   // Incidents that begin together share a message, in which each cause has a line of its own.

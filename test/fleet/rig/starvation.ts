@@ -1,6 +1,9 @@
 /** Starves the node of a machine, as an overbooked hypervisor does. The services of the machine keep running. */
+import assert from 'node:assert/strict';
 import { seededRandom } from '@starling/gossip';
+import type { Fleet } from './fleet.js';
 import type { Machine } from './machine.js';
+import { gossipPort } from './transport.js';
 
 interface Starvation {
   /** Lets the stalls grow over half a minute. */
@@ -22,4 +25,49 @@ export function starve(machine: Machine, { isGradual = false, longestMs = 20_000
   };
   let next = machine.timeline.after(between(0, 4_000), stall);
   return () => next.cancel();
+}
+
+/** The longest time from a fault to the message with its cause while the senders starve (docs/reference/performance.md). */
+const maxMessageDelay = '10m';
+
+interface StalledFault {
+  readonly fleet: Fleet;
+  readonly warmUp: () => Promise<void>;
+  readonly plant: () => unknown;
+}
+
+/**
+ * Plants a fault while all senders starve. A message must name each cause within the stated time, and no message may be
+ * false. The evidence arrives piece by piece, so the cause may come in an update. The overload is a true message too.
+ */
+export async function expectToldUnderStalls(
+  { fleet, warmUp, plant }: StalledFault,
+  causes: readonly RegExp[],
+): Promise<void> {
+  await warmUp();
+  for (const machine of fleet.machines.filter(({ spec }) => spec.isSender)) starve(machine, { isGradual: true });
+  plant();
+  const isNamed = ({ source, flags }: RegExp): boolean => {
+    const asCause = new RegExp(
+      `(?:^(?:Critical: |Warning: |[123]\\. )?|because )${source.replace(/^\^/, '')}`,
+      `${flags}m`,
+    );
+    return fleet.messages.some(({ text }) => asCause.test(text));
+  };
+  await fleet.until(() => causes.every(isNamed), maxMessageDelay);
+  await fleet.run('30s');
+  if (process.env['SHOW']) console.log(fleet.describe().split('Findings of')[0]); //TMP
+  const falseMessages = fleet.messages.filter(({ text }) => isFalse(text, fleet));
+  assert.deepEqual(falseMessages, [], fleet.describe());
+}
+
+/** The fault and the stalls still last, the stalls harm no service, and a machine that others can reach is not absent. */
+function isFalse(text: string, { machines, network }: Fleet): boolean {
+  if (/^Resolved|because [^:\n]* overloaded|flapping connection/m.test(text)) return true;
+  const running = machines.filter(({ isOn }) => isOn);
+  return running.some(
+    (machine) =>
+      new RegExp(`${machine.name} (?:is|are) (?:missing|unreachable|cut off)`).test(text) &&
+      running.every((other) => network.roundTrip(machine, other, gossipPort).loss < 1),
+  );
 }
