@@ -7,6 +7,7 @@ export type SimulatorCommand =
   | { readonly type: 'help' }
   | { readonly type: 'list' }
   | { readonly type: 'nightly' }
+  | { readonly type: 'figures' }
   | { readonly type: 'usage-error'; readonly what: string }
   | { readonly type: 'compare'; readonly before: string; readonly after: string }
   | {
@@ -25,7 +26,8 @@ export const simulatorUsage = `usage: npm run sim -- --plan NAME [--nodes N] [--
                         [--beside GOSSIP/dist/index.js [--percent N]]
        npm run sim -- --plan list
        npm run sim -- --compare A.json B.json
-       npm run sim -- --nightly`;
+       npm run sim -- --nightly
+       npm run sim -- --figures`;
 
 const maxValues = { nodes: 20_000, seconds: 86_400, seed: 0xffffffff } as const;
 
@@ -45,6 +47,7 @@ export function parseCommand(args: readonly string[]): SimulatorCommand {
         compare: { type: 'string' },
         idle: { type: 'boolean' },
         nightly: { type: 'boolean' },
+        figures: { type: 'boolean' },
         help: { type: 'boolean' },
       },
     });
@@ -57,6 +60,7 @@ export function parseCommand(args: readonly string[]): SimulatorCommand {
     }
     if (positionals.length > 0) return usageError(`unexpected argument "${positionals[0] ?? ''}"`);
     if (values.nightly === true) return { type: 'nightly' };
+    if (values.figures === true) return { type: 'figures' };
     if (values.plan === 'list') return { type: 'list' };
     const command = parseRun(values);
     return command.type === 'run' && values.idle === true ? { ...command, isIdle: true } : command;

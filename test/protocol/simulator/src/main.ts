@@ -2,11 +2,14 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { type SimulatorCommand, parseCommand, simulatorUsage } from './command-line.js';
+import { withNewFigures } from './figures.js';
 import { nightly } from './nightly.js';
 import { plans } from './plans/index.js';
 import type { OtherCore } from './process.js';
 import { compare, type Report, tableOf } from './report.js';
 import { simulate } from './simulate.js';
+
+const figuresPage = new URL('../../../../docs/reference/performance.md', import.meta.url);
 
 function print(text: string): void {
   process.stdout.write(`${text}\n`);
@@ -57,6 +60,9 @@ async function runCommand(command: SimulatorCommand): Promise<number> {
       return comparison(command.before, command.after);
     case 'nightly':
       return nightly(print);
+    case 'figures':
+      writeFileSync(figuresPage, withNewFigures(readFileSync(figuresPage, 'utf8')));
+      return 0;
     case 'run': {
       const otherCore = command.beside && (await loadCore(command.beside));
       const report = simulate({ ...command, otherCore, ...(process.stderr.isTTY ? { onRound: showProgress } : {}) });

@@ -9,7 +9,7 @@ const churn = 0.01;
 export const churnObserver: Plan = {
   name: 'churn-observer',
   about:
-    'one node in a hundred is replaced each minute for an hour; how many addresses one observer learns is measured, not checked',
+    'one node in a hundred is replaced each minute; how many addresses one observer learns is measured, not checked',
   nodes: 200,
   seconds: 3_600,
   sampleIntervalMs: 30_000,
@@ -56,6 +56,7 @@ export const churnObserver: Plan = {
     const beyond = beyondDiscovery();
     run.figures['addresses learned by the observer, with discovery'] = new Set([...learned, ...discovered]).size;
     run.figures['addresses learned by the observer, beyond discovery'] = beyond;
+    run.figures['addresses in all'] = run.world.nodes.length;
     run.figures['of them in the first ten seconds'] = atFirst;
     run.figures['share of all addresses, beyond discovery'] = beyond / run.world.nodes.length;
   },
