@@ -17,6 +17,8 @@ export interface Attempt {
   readonly hasFailed: boolean;
   /** Null if the duration says nothing about the service, as on an overloaded machine. */
   readonly durationMs: number | null;
+  /** True if a stall of this process may have lengthened the attempt. A further attempt then measures the duration. */
+  readonly wasStalled?: boolean;
   /** How many such failures in a row mean "down" for a service that was reliable so far. The default is 2. */
   readonly failuresForDown?: number;
   /** How many attempts were due since the first failure. The omitted attempts count as failed. */
@@ -77,7 +79,9 @@ export class Attempts {
 
   add(attempt: Attempt, now: Now): void {
     this.#failures.add(attempt, now, this.limits);
-    if (!attempt.hasFailed) this.#durations.add(attempt.durationMs, now, this.limits);
+    if (attempt.hasFailed) return;
+    if (attempt.wasStalled === true) this.#durations.isUndecided = true;
+    else this.#durations.add(attempt.durationMs, now, this.limits);
   }
 
   /** Raises the rate because another place finds the service unreliable. Returns true if this place had no suspicion. */

@@ -111,10 +111,12 @@ export class ClusterProber {
 
   /** Returns the milliseconds until the next round. */
   async #runRound(): Promise<number> {
-    const { clock, saved } = this.#options;
+    const { clock, saved, scheduler } = this.#options;
+    const lostBeforeMs = scheduler.lostTime.totalMs();
     const [{ result, known }, serviceTimeOf] = await this.ownDelay.during(() =>
       runProbeRound(this.#options, this.#known),
     );
+    const wasStalled = scheduler.lostTime.totalMs() > lostBeforeMs;
     const leases = this.#options.leases();
     const ofLeases = result['api-server']?.failure === null ? await leases?.probe(clock.now()) : undefined;
     if (leases === null) for (const part of leaseParts) this.#votes.delete(part);
@@ -123,7 +125,7 @@ export class ClusterProber {
     // first.
     const windowMs = Math.max(this.#options.windowMs, 60_000 * Math.floor(this.#minIntervalMs() / 20_000));
     this.#known = known;
-    this.#vote({ ...result, ...ofLeases }, windowMs, serviceTimeOf);
+    this.#vote({ ...result, ...ofLeases }, windowMs, serviceTimeOf, wasStalled);
     this.#publish(windowMs);
     await saved.save();
     const votes = [...this.#votes.values()];
@@ -134,7 +136,7 @@ export class ClusterProber {
     );
   }
 
-  #vote(results: RoundResult, windowMs: number, serviceTimeOf: ServiceTimeOf): void {
+  #vote(results: RoundResult, windowMs: number, serviceTimeOf: ServiceTimeOf, wasStalled: boolean): void {
     const { clock, network } = this.#options;
     // A node that reaches no other node has probably lost its whole network, so its new failures prove nothing.
     const isCutOff = network.asOf().cutOffSince !== undefined;
@@ -148,7 +150,9 @@ export class ClusterProber {
         else if (vote?.details.state === 'failing') this.#votes.set(part, new PartVote(part));
       } else if (!isOptional || this.#isPresent(part, result)) {
         const attempts = (result.attempts ?? []).map((attempt) =>
-          attempt.durationMs === null ? attempt : { ...attempt, durationMs: serviceTimeOf(attempt.durationMs) },
+          attempt.durationMs === null
+            ? attempt
+            : { ...attempt, wasStalled, durationMs: serviceTimeOf(attempt.durationMs) },
         );
         const current = vote ?? new PartVote(part);
         current.add({ ...result, attempts }, clock.now(), windowMs);
