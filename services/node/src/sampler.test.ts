@@ -1,3 +1,4 @@
+import { TimerScheduler } from '@starling/features/node';
 import { type Input, limits } from '@starling/gossip';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Sampler } from './sampler.js';
@@ -177,4 +178,29 @@ it('publishes a local series only while it has a condition, and does not count i
   await rig.sampler.readSlow();
   expect((await rig.samples(1))[0]).toEqual([['fast'], ['local']]);
   expect(rig.omitted).toEqual([]);
+});
+
+it('samples that keep coming early do not postpone the slow metrics for ever', async () => {
+  let nowMs = 0;
+  const readAtMs: number[] = [];
+  const clock = { now: () => ({ monotonicMs: nowMs, wallMs: nowMs }) };
+  const sampler = new Sampler({
+    read: () => [],
+    readSlow: () => {
+      readAtMs.push(nowMs);
+      return [];
+    },
+    judge: () => undefined,
+    intervalMs: 1_000,
+    nowMs: () => nowMs,
+    scheduler: new TimerScheduler(clock, () => ({ cancel: () => undefined })),
+    identity: { name: 'a', version: '1', labels: {} },
+    onOmitted: () => undefined,
+  });
+  await sampler.readSlow();
+  for (; nowMs <= 60_000; nowMs += 5_000) {
+    sampler.sample(15_000);
+    await Promise.resolve();
+  }
+  expect(readAtMs).toEqual([0, 30_000, 60_000]);
 });

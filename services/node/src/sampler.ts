@@ -106,12 +106,15 @@ export class Sampler {
   #planSlowReading(nextInMs: number): void {
     // The next sample may be a tenth early.
     const intervals = Math.max(1, Math.floor((nextInMs / this.#options.intervalMs) * 1.2));
+    // Each early sample postpones the planned reading. Stalling peers ask for such samples without end.
+    const wasPlanned = this.#intervalsSinceSlowReading >= slowReadingInterval;
+    const isOverdue = wasPlanned && this.#options.nowMs() - this.#slowReadAtMs >= 2 * nextInMs;
     this.#intervalsSinceSlowReading += intervals;
     this.#plannedSlowReading?.cancel();
     const interval = this.#isSlowReadingRequested ? minSlowReadingInterval : slowReadingInterval;
     if (this.#intervalsSinceSlowReading < interval) return;
     const delayMs = Math.max(0, nextInMs - slowReadingLeadMs);
-    if (intervals === 1) void this.readSlow();
+    if (intervals === 1 || isOverdue) void this.readSlow();
     else this.#plannedSlowReading = this.#options.scheduler.after(delayMs, () => this.readSlow());
   }
 
