@@ -56,7 +56,6 @@ export async function expectToldUnderStalls(
   };
   await fleet.until(() => causes.every(isNamed), maxMessageDelay);
   await fleet.run('30s');
-  if (process.env['SHOW']) console.log(fleet.describe().split('Findings of')[0]); //TMP
   const falseMessages = fleet.messages.filter(({ text }) => isFalse(text, fleet));
   assert.deepEqual(falseMessages, [], fleet.describe());
 }

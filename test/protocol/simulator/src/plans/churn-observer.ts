@@ -9,7 +9,7 @@ const churn = 0.01;
 export const churnObserver: Plan = {
   name: 'churn-observer',
   about:
-    'one node in a hundred is replaced each minute; how many addresses one observer learns is measured, not checked',
+    'one node in a hundred is replaced each minute, up to the size of the network in all; how many addresses one observer learns is measured, not checked',
   nodes: 200,
   seconds: 3_600,
   sampleIntervalMs: 30_000,
@@ -43,7 +43,7 @@ export const churnObserver: Plan = {
     // One hundredth of a small network is less than a node, so the fractions add up.
     let due = 0;
     for (let minute = 0; minute < Math.floor((seconds - 10) / 60); minute++) {
-      for (due += nodes * churn; due >= 1; due -= 1) {
+      for (due += nodes * Math.min(churn, 60 / seconds); due >= 1; due -= 1) {
         const [gone] = run.some(
           run.honest().filter((node) => node !== observer && !few.includes(node.address)),
           1,
