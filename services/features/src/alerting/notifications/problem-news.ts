@@ -341,11 +341,16 @@ export class ProblemNews {
 
   #stateOfIncident(victims: readonly ProblemNews[], isAlerting: boolean): Present['state'] {
     const { state } = this.problem;
-    if (state === 'firing' && isAlerting && !this.isSilenced) return 'alerting';
+    if (state === 'firing' && isAlerting && !this.isSilenced) return this.#isFlappingVictim ? 'held' : 'alerting';
     if (victims.some((victim) => victim.isListed && victim.problem.state !== 'ended')) return 'held';
     if (state === 'ended') return state;
     // Another sender may see the finding alert, so only the end of its victims ends a non-alerting finding's incident.
     return this.#isOnlyCause && !isAlerting && victims.length > 0 ? 'harmless' : 'held';
+  }
+
+  /** True for a victim that has returned before its flapping cause. People were promised no message until it lasts. */
+  get #isFlappingVictim(): boolean {
+    return this.#hasEndedUntold && this.flapping.isActive && !this.flapping.hasLasted(this.finding.severity);
   }
 
   #presentAs(role: Present['role'], state: Present['state']): Present {
