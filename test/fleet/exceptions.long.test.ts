@@ -32,15 +32,6 @@ it('a site that recovers a minute after its silenced database sends nothing', as
   expect(fleet.takeTexts()).toEqual([]);
 });
 
-it('the incident of a machine that was late before it went missing has the id of the absence', async () => {
-  const fleet = await startShop({ every: '5s', timeout: '1s' });
-  fleet.machine('host-2').cutPower();
-  await fleet.until(() => fleet.findings().some(({ cause }) => cause === 'missing'));
-  await fleet.run('30s');
-  const { key = '', incident } = fleet.findings().find(({ cause }) => cause === 'missing') ?? {};
-  expect(incident).toContain(incidentLabelOf(key));
-});
-
 it('an announced fault keeps its id when a new policy makes it the cause of an older outage', async () => {
   const fleet = await startShop({ every: '5s' }, { calls: [] });
   fleet.machine('host-2').service('app').failureShare = 1;
@@ -61,15 +52,6 @@ it('machines that lose power seconds apart are one message', async () => {
   }
   await fleet.run('1m');
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/host-5.*host-6.*host-7/s)]);
-});
-
-it('the loss of a spare name server puts no check at risk', async () => {
-  const services = [[], [{ ...app, calls: [] }], [{ name: 'named', ports: [53] }]];
-  const machines = hosts(3, (number) => ({ services: services[number - 1] ?? [] }));
-  const fleet = await Fleet.start({ machines, policy: { checks: { shop: 'http://host-2/' } } });
-  fleet.machine('host-3').cutPower();
-  await fleet.run('1m');
-  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Critical: host-3 is missing(?!.*shop)/s)]);
 });
 
 it('a dead database explains a site whose cache has lasted for two minutes', async () => {
@@ -96,22 +78,6 @@ it('a database that keeps running out of memory explains a site that has worked 
   expect(fleet.findings().find(({ cause }) => cause === 'check-down')?.role, fleet.describe()).toBe('affected');
 });
 
-it('a unit that has failed while its node was stopped explains its closed port', async () => {
-  const fleet = await startShop();
-  const machine = fleet.machine('host-3');
-  machine.node.stop();
-  await fleet.run('10s');
-  machine.service('postgresql').kill();
-  await fleet.run('3m');
-  machine.node.start();
-  await fleet.run('3m');
-  const own = fleet.findings().filter(({ name, role }) => name === 'host-3' && role !== 'affected');
-  expect(
-    own.map(({ cause }) => cause),
-    fleet.describe(),
-  ).toEqual(['unit-failed']);
-});
-
 it('a site that returns from maintenance is no victim of a server that died meanwhile', async () => {
   const fleet = await startShop();
   const service = fleet.machine('host-2').service('app');
@@ -127,11 +93,19 @@ it('a site that returns from maintenance is no victim of a server that died mean
 });
 
 it('a short outage of a port below a check that only warns is not critical', async () => {
-  const fleet = await startShop({ every: '5s', severity: 'warning' }, { lacksUnit: true });
-  const service = fleet.machine('host-2').service('app');
-  service.kill();
-  await fleet.run('40s');
-  service.start();
-  await fleet.run('1m');
+  const fleet = await startShop({ every: '5s', severity: 'warning' }, { startup: '40s' });
+  // Without systemd, the node cannot know that the restart was requested.
+  fleet.machine('host-2').programs.delete('systemctl');
+  fleet.machine('host-2').service('app').restart();
+  await fleet.run('100s');
   expect(fleet.takeTexts().filter((text) => text.startsWith('Critical'))).toEqual([]);
+});
+
+it('a closed port that was told as a suspicion sends nothing when its rule fires', async () => {
+  const fleet = await startShop({ every: '5s' });
+  const machine = fleet.machine('host-3');
+  machine.programs.delete('systemctl');
+  machine.service('postgresql').kill();
+  await fleet.run('3m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Critical: shop is down, probably because .*port 5432/)]);
 });

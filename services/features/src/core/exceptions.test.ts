@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { allExceptions, type Exception, findException } from './exceptions.js';
 
-const mends = 'Unconfirmed: a number is misjudged.';
+const mends = 'Seeds: a number is misjudged.';
 const table: readonly Exception<number>[] = [
   { name: 'negative', reason: '-1 is negative.', mends, applies: (value) => value < 0 },
   { name: 'even', reason: '2 is even.', mends, applies: (value) => value % 2 === 0 },

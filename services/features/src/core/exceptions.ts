@@ -4,17 +4,17 @@
  */
 
 /**
- * Where the fault behind an exception has shown itself. An `Observed` fault is described in a commit that does not say where
- * the fault occurred. An `Unconfirmed` fault is only reasoned, and staged in a unit test.
+ * Where the fault behind an exception has shown itself. `Story` is followed by words from the title of a test that
+ * fails without the exception.
  */
-type Ground = 'Seeds' | 'Real software' | 'Hidden harm' | 'Observed' | 'Unconfirmed';
+type Ground = 'Seeds' | 'Real software' | 'Hidden harm' | 'Story';
 
 export interface NamedException {
   /** The name for `npm run search -- --without NAME`, in kebab case. It is unique among all tables. */
   readonly name: string;
   /** One sentence for people, which gives a concrete case. */
   readonly reason: string;
-  /** The fault that earns the exception its place, with the seeds or the commit that record the fault. */
+  /** The fault that earns the exception its place, with the seeds, the commit or the story that record the fault. */
   readonly mends: `${Ground}: ${string}`;
 }
 

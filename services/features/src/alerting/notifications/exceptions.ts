@@ -12,8 +12,7 @@ const atRiskMs = 60_000;
 export const absenceAwaitsLateNodes: Exception<{ readonly cause: Finding; readonly hasLateNodes: boolean }> = {
   name: 'absence-awaits-late-nodes',
   reason: 'web-1 is missing and web-2 is late, so the message waits up to 10 s, to name both machines.',
-  mends:
-    'Observed: one partition sent two messages, because its nodes were found missing over several seconds (ed415c9d).',
+  mends: 'Story: machines that lose power seconds apart are one message',
   applies: ({ cause, hasLateNodes }) => hasLateNodes && isAbsence(cause),
 };
 
@@ -26,7 +25,7 @@ export const warningAwaitsConfirmation: Exception<WaitingIncident> = {
   name: 'warning-awaits-confirmation',
   reason:
     'A port has just closed and its clients only warn, or a unit has failed below a check that is now at risk, so the message waits up to a minute, in which it may become critical.',
-  mends: 'Observed: a blocked NFS server sent a warning, and seconds later the same incident as critical (7081accb).',
+  mends: 'Story: a unit that fails at a reload, long before the next probe of its entrance',
   applies: ({ cause: { finding, severity }, victims }) =>
     (finding.suspicion === 'early' || finding.atRisk !== undefined) &&
     severity === 'warning' &&
@@ -83,7 +82,7 @@ export const movedHarmIsNews: Exception<{ readonly victim: Finding; readonly isL
 export const confirmationIsNotWorse: Exception<{ readonly wasSuspected: boolean }> = {
   name: 'confirmation-is-not-worse',
   reason: 'A suspected unit was told as the critical cause, and its rule fires 30 s later, so no update is sent.',
-  mends: 'Observed: the confirmation of a killed database was a second message (6ec9c62b).',
+  mends: 'Story: a closed port that was told as a suspicion sends nothing when its rule fires',
   applies: ({ wasSuspected }) => wasSuspected,
 };
 

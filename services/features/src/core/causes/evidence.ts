@@ -64,8 +64,7 @@ const outageBeginsAnew: Exception<{ readonly fault: Fault; readonly workedAtMs: 
   name: 'outage-begins-anew',
   reason:
     'The check of the database failed at 09:00 and passed once at 09:05, so its outage counts from 09:05, and explains a shop that also answered until 09:05.',
-  mends:
-    'Observed: a message said that a service had worked since a fault, although both had failed together (a6303af3).',
+  mends: 'Story: an outage that follows the end of another outage at once is told at once',
   applies: ({ fault, workedAtMs }) => Number.isFinite(workedAtMs) && workedAtMs > fault.startMs,
 };
 

@@ -52,8 +52,7 @@ const recoveringVictimStaysMuted: Exception<Blame & { readonly victim: Fault; re
   name: 'recovering-victim-stays-muted',
   reason:
     'A check is still recovering from a planned stop of its service, so neither a guess nor an old fault of a server that the service used ends its mute.',
-  mends:
-    'Observed: a service that returned from maintenance was the victim of a server that it had used before (bb877c00).',
+  mends: 'Story: a site that returns from maintenance is no victim of a server that died meanwhile',
   applies: ({ cause, doubt, isRemote, victim, history }) =>
     (doubt >= doubts.possible || (isRemote && cause.finding.suspicion !== 'planned')) &&
     history.wasExpected(victim.finding),
@@ -73,7 +72,7 @@ const suspicionRaisesNoSeverity: Exception<{ readonly fault: Fault; readonly vic
   name: 'suspicion-raises-no-severity',
   reason:
     'A port closed 5 s ago, which may be a harmless restart, and its only victim is a warning, so the incident is a warning too.',
-  mends: 'Observed: the restart of a healthy service below a warning became a critical cause (0c1f777c).',
+  mends: 'Story: a short outage of a port below a check that only warns is not critical',
   applies: ({ fault: { finding }, victims }) =>
     finding.suspicion === 'early' &&
     finding.severity === 'critical' &&

@@ -35,18 +35,10 @@ const harmDespiteWork: readonly Exception<Candidate>[] = [
     name: 'recurring-cause',
     reason:
       'A database has crashed every few minutes since 09:00, so it explains the shop, although the shop answered in between.',
-    mends: 'Unconfirmed: the callers of pods that are killed again and again work between the kills (94849226).',
+    mends: 'Story: a database that keeps running out of memory explains a site that has worked between the kills',
     // A part of the cluster, such as DNS, fails and works in step with the crashing pods that provide the part.
     applies: ({ cause, victim }) =>
       cause.facts.course === 'recurring' || (isCrashLoop(cause) && victim.subject.type === 'cluster'),
-  },
-  {
-    name: 'port-of-stopped-unit',
-    reason:
-      'redis.service failed at 09:00, and a restart of the node dated its closed port at 09:10, so the unit still explains the port.',
-    mends: 'Observed: a failed unit did not explain its own closed port (e7ebfba7).',
-    applies: ({ cause, victim, isRemote }) =>
-      !isRemote && cause.subject.type === 'unit' && victim.subject.type === 'port' && cause.kind.effect === 'stops',
   },
 ];
 
@@ -108,9 +100,11 @@ const principles: readonly Objection[] = [
   },
   {
     name: 'stopped-on-request',
-    reason: 'Somebody stopped the replica while the primary database was down, and a database stops no other service.',
+    reason:
+      'Somebody stopped the replica while the primary database was down, and a database stops no service of another machine.',
     verdict: 'The service was stopped on request.',
-    applies: ({ victim, isRemote }) => isRemote && isStoppedOnRequest(victim),
+    applies: ({ victim, cause, isRemote }) =>
+      isRemote && isStoppedOnRequest(victim) && cause.subject.node !== victim.subject.node,
   },
   {
     name: 'guess',

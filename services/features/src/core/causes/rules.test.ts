@@ -122,16 +122,12 @@ describe('a cause needs evidence', () => {
     expect(causeOfFirst([findingAbout('disk/app/', 'io-pressure'), overload], graphOf({}))).toBe(overload.key);
   });
 
-  it('but a failed unit explains its own port, however late that port is dated', () => {
-    const failed = findingAbout('unit/a/app', 'unit-failed');
-    expect(causeOfFirst([closed('port/a/80', 10), failed], balanced())).toBe(failed.key);
-  });
-
-  it('so only a known server explains a requested stop', () => {
+  it('so only a known server of the same machine explains a requested stop', () => {
     const stop = closed('port/app/80', 0, { evidence: { ended: 'on-request' } });
     const causeOf = (server: string, isGuess: boolean) =>
       causeOfFirst([stop, closed(server)], graphOf({ 'port/app/80': [learned(server, { ...failing(0), isGuess })] }));
     expect(causeOf('port/app/5432', false)).toBeDefined();
+    expect(causeOf('port/db/5432', false)).toBeUndefined();
     expect(causeOf('port/app/5432', true)).toBeUndefined();
   });
 

@@ -49,8 +49,7 @@ const failingEdgeDelaysHarm: Exception<Crossing> = {
   name: 'failing-edge-delays-harm',
   reason:
     'DNS died at 09:00, a cache lasted until 09:10, and the shop failed together with its edge to DNS, so DNS is still the cause.',
-  mends:
-    'Unconfirmed: a cache or an open connection delays the harm, so that the cause would count as outlived (f397aca9).',
+  mends: 'Story: a dead database explains a site whose cache has lasted for two minutes',
   // A pool is built to try servers that are away, and the start of a wait is the start of one request only.
   applies: ({ link, need }) =>
     link.doubt === doubts.certain &&

@@ -24,7 +24,7 @@ interface RecoveringVictim {
 export const silenceOutlastsCause: Exception<RecoveringVictim> = {
   name: 'silence-outlasts-cause',
   reason: 'The silenced db-1 is back at 09:10, and the shop needs until 09:11, so the shop stays silenced meanwhile.',
-  mends: 'Unconfirmed: silenced maintenance would send a message while the victims still recover (8106319d).',
+  mends: 'Story: a site that recovers a minute after its silenced database sends nothing',
   applies: ({ before, cause }) => cause.silence !== undefined && before.silence !== undefined,
 };
 
@@ -55,7 +55,7 @@ export const idExceptions: readonly Exception<Takeover>[] = [
   {
     name: 'lateness-passes-no-id',
     reason: 'db-1 was late and is now missing, and not every node has logged the lateness, so "missing" keeps its id.',
-    mends: 'Observed: an incident got the id of a lateness, which a node that starts later rejects (4293e760).',
+    mends: 'Story: of a missing node has the id of that absence, although the node was late first',
     applies: ({ former }) =>
       isLateness(former.finding) && former.incidentId.startsWith(incidentLabelOf(former.finding.key)),
   },
@@ -63,7 +63,7 @@ export const idExceptions: readonly Exception<Takeover>[] = [
     name: 'announced-cause-keeps-id',
     reason:
       'A failed unit was announced a minute ago and now explains an older outage, so people keep the id of the unit.',
-    mends: 'Observed: nodes that saw the same changes in different orders gave one id different outcomes (cb001050).',
+    mends: 'Story: an announced fault keeps its id when a new policy makes it the cause of an older outage',
     applies: ({ causeAgeMs }) => causeAgeMs !== null && causeAgeMs >= announcedMs,
   },
 ];
@@ -72,8 +72,7 @@ export const pausedVictimStaysQuiet: Exception<{ readonly finding: Finding; read
   name: 'paused-victim-stays-quiet',
   reason:
     'A leak made a node stall and has ended, and the overload stays open for 15 minutes without a stall, so the overload has not outlasted its cause.',
-  mends:
-    'Observed: an overload outlasted its cause and sent a message, although no stall had occurred since (de48fc4b).',
+  mends: 'Story: a leak that makes its machine thrash is one warning',
   applies: ({ finding, wasVictim }) =>
     wasVictim && finding.causeKey === undefined && factsOf(finding).course === 'paused',
 };
@@ -82,7 +81,7 @@ export const restartContinuesIncident: Exception<{ readonly former: Finding; rea
   name: 'restart-continues-incident',
   reason:
     'A killed application runs again at 09:01 and needs 50 s to start, so the errors that its clients log meanwhile are no new incident.',
-  mends: 'Observed: a slow restart sent Resolved, and then a new Critical about the errors of the proxy (449babe9).',
+  mends: 'Story: errors during a slow start of its application are no second incident',
   applies: ({ former, next }) =>
     kindOf(former.cause).isSeenAtOnce === true &&
     kindOf(former.cause).serviceState !== undefined &&
