@@ -30,6 +30,7 @@ const packages = 'test/processes/package';
 const incidents = 'test/hosts/incidents';
 const kubernetes = 'test/hosts/kubernetes';
 const variants = `${kubernetes}/variants.test.ts`;
+const namedFaults = ['causes', 'kubernetes', 'application', 'circumstances'].map((name) => `test/fleet/${name}.test.ts`);
 
 const processTools = ['ip', 'ps'];
 const hostTools = [...processTools, 'nft', 'mkfs.ext4'];
@@ -142,7 +143,7 @@ export const stages = [
     name: 'fleet',
     isInGate: true,
     hangMinutes: 40,
-    steps: [{ files: ['test/fleet/', 'test/protocol/simulation/', 'test/protocol/scenarios/'] }],
+    steps: [{ files: [...namedFaults, 'test/fleet/', 'test/protocol/simulation/', 'test/protocol/scenarios/'] }],
   },
   {
     name: 'processes',
@@ -252,10 +253,19 @@ export const stages = [
           'test/fleet/week/',
           'test/fleet/search/seeds.long.test.ts',
           'test/fleet/many-workloads.long.test.ts',
-          'test/fleet/exceptions.long.test.ts',
+          'test/fleet/exceptions.long.test.ts', 'test/fleet/returns.long.test.ts',
         ],
       },
     ],
+  },
+  {
+    name: 'circumstances',
+    isInGate: false,
+    hangMinutes: 90,
+    steps: ['early', 'twice', 'restarted', 'replaced', 'stalled'].map((circumstance) => ({
+      env: { STARLING_TEST_CIRCUMSTANCE: circumstance },
+      files: namedFaults,
+    })),
   },
   {
     name: 'packages',
