@@ -70,9 +70,8 @@ export const shopFaults: readonly Fault[] = [
   },
   {
     name: 'the kernel kills Redis for its memory',
-    cause: /^(?:redis-server on )?db-1\b.*(?:ran out of|lack of) memory/,
-    machines: ['db-1'],
-    victims: aboveRedis,
+    cause: /^redis-server on db-1 was killed for lack of memory/,
+    victims: new RegExp(`${aboveRedis.source}|db-1 memory`),
     plant: (fleet) => redisOf(fleet).killForMemory(),
   },
   {

@@ -70,9 +70,10 @@ it('a unit that the machine kills for lack of memory is one message', async () =
   const { fleet, machine } = await start(shop);
   machine.service('shop').killForMemory();
   await fleet.run('5m');
-  expect(fleet.takeTexts()).toEqual([
-    expect.stringMatching(/ran out of memory at .*: the kernel killed shop\.service/),
-  ]);
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/shop on host-\d was killed for lack of memory/)]);
+  machine.service('shop').start();
+  await fleet.run('4m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Resolved: shop on host-\d runs again/)]);
 });
 
 it('a bad configuration after a reboot is one message about the service', async () => {

@@ -181,8 +181,8 @@ const table = {
   },
   'told-with-cause': {
     class: 'told',
-    sentence: 'The overload belonged to another incident, and the stalls have stopped.',
-    remedy: 'Read that incident. New stalls make the overload an incident of its own.',
+    sentence: 'Another incident has covered these stalls or kills.',
+    remedy: 'Read that incident. New stalls or kills send a message again.',
   },
 
   'stopped-on-request': {

@@ -68,6 +68,8 @@ export interface FindingKind extends Quiet {
    * resolved before that time. For a finding of the whole network, the restart of any node counts.
    */
   readonly relearnMs?: number;
+  /** True if the finding counts recent events, and so lasts longer than their harm (incidents/past-events.ts). */
+  readonly countsEvents?: boolean;
   /** True if the fault usually has a deeper cause, as a failed check has. Its first message waits briefly for evidence. */
   readonly isSymptom?: true;
   /**

@@ -47,11 +47,14 @@ it('a check is at risk through another check that has not been probed since the 
   expect(riskOfFirst([closed(database)], 0.2, graph)).toEqual(['app', 'shop']);
 });
 
-it('a kill for lack of memory puts the checks above the killed unit at risk, and no checks above another unit', () => {
+it('a unit that was killed for lack of memory leads its kill, and puts the checks above the unit at risk', () => {
   const graph = graphOf({ 'check//shop': ['unit/db/redis.service'] });
   const unit = findingAbout('unit/db/redis.service', 'unit-failed', 0, { evidence: { unit: 'redis.service' } });
   const killOf = (culprit: string) => findingAbout('memory/db/', 'out-of-memory', 0, { evidence: { culprit } });
-  expect(riskOfFirst([killOf('redis.service'), unit], 0.2, graph)).toEqual(['shop']);
+  expect(group([killOf('redis.service'), unit], graph, 0.2)).toMatchObject([
+    { causeKey: unit.key },
+    { atRisk: ['shop'] },
+  ]);
   expect(riskOfFirst([killOf('backup.service'), unit], 0.2, graph)).toBeUndefined();
 });
 

@@ -24,12 +24,9 @@ export function checksAtRisk(
   const isNew = (fault: Fault): boolean =>
     nowMs - fault.startMs < riskTimes[harmful.has(fault) ? 'withVictimMs' : 'withoutVictimMs'];
   const faults = all.filter(({ kind }) => kind.effect === 'stops');
-  // A kill for lack of memory stops nothing by itself, but takes down whatever needs the killed unit.
-  const causesOfStops = faults.flatMap((fault) => {
-    const { cause = fault, doubt = doubts.certain } = causes.get(fault) ?? {};
-    return doubt === doubts.certain ? cause : [];
-  });
-  const newCauses = causesOfStops.filter((fault) => isNew(fault) && (harmful.has(fault) || !isSuspicion(fault)));
+  const newCauses = faults.filter(
+    (fault) => !causes.has(fault) && isNew(fault) && (harmful.has(fault) || !isSuspicion(fault)),
+  );
   const names = new Map(newCauses.map((cause): [Fault, string[]] => [cause, []]));
   if (names.size === 0) return names;
   const failed = new Set(faults.flatMap((fault) => (isSuspicion(fault) && causes.has(fault) ? [] : fault.subject.id)));

@@ -1,5 +1,5 @@
 /** Explains a fault from beside, by a stronger fault of the same resource, as a full disk explains its own forecast. */
-import { type Blame, certainties, doubtOf, doubts } from './evidence.js';
+import { type Blame, certainties, doubtOf, doubts, hasKilled } from './evidence.js';
 import { type Fault, isDated } from './fault.js';
 import { anyDiskOf, type SubjectId } from './subject.js';
 
@@ -24,6 +24,9 @@ export function explanationsFromBeside(faults: readonly Fault[]): (fault: Fault)
     if (!yields && !leads.has(placeOf(fault))) leads.set(placeOf(fault), fault);
   }
   return (fault) => {
+    // The killed unit leads, because its finding ends with the outage, whereas a kill is listed for an hour.
+    const killed = fault.kind.countsEvents === true ? faults.filter((other) => hasKilled(fault, other)) : [];
+    if (killed.length > 0) return killed.map((cause) => ({ cause, doubt: doubts.certain, isRemote: false }));
     const lead = leads.get(placeOf(fault)) ?? fault;
     return [lead, ...coversOf(fault)]
       .filter((other) => (lead !== fault || !haveOneSubject(other, fault)) && isSameFault(other, fault))

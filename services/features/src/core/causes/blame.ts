@@ -10,7 +10,7 @@ import type { KindOf } from '../finding-kind.js';
 import { allExceptions, type Exception, type ExceptionSwitch, holds } from '../exceptions.js';
 import { compareLeads, explanationsFromBeside } from './beside.js';
 import { faultsWithLateEvidence } from './broad-faults.js';
-import { type Blame, doubts, hasKilled } from './evidence.js';
+import { type Blame, hasKilled } from './evidence.js';
 import { type Fault, faultsOf, type GroupingContext, isPlanned, isSuspicion, noHistory } from './fault.js';
 import type { Graph } from './graph.js';
 import { type Candidate, type Objection, objectionTo } from './objections.js';
@@ -69,10 +69,10 @@ export function findCauses(faults: readonly Fault[], context: GroupingContext): 
     const ruledOut: Dismissal[] = [];
     for (const link of linksAt.get(victim.subject.id) ?? []) {
       if (link.cause.subject.id === victim.subject.id || link.isFailedProbe === true) continue;
+      if (hasKilled(link.cause, victim)) continue;
       const candidate = { ...link, victim, context, hasLateEvidence: late.has(link.cause) };
       const objection = objectionTo(candidate);
-      if (objection === undefined)
-        explaining.push(hasKilled(link.cause, victim) ? { ...link, doubt: doubts.certain } : link);
+      if (objection === undefined) explaining.push(link);
       else ruledOut.push({ ...candidate, objection });
     }
     explanations.set(victim, explaining);

@@ -94,7 +94,9 @@ export function doubtOf({ kind: { effect, isSymptom }, finding }: Fault): number
 }
 
 /** Returns true if the kernel has named a stopped unit as the victim of a kill for lack of memory. */
-export function hasKilled({ finding, facts }: Fault, victim: Fault): boolean {
+export function hasKilled({ finding, facts, startMs }: Fault, victim: Fault): boolean {
+  // The finding is dated at its first kill, so a much later end of the unit needs a further kill.
+  if (finding.evidence['value'] === 1 && victim.startMs - startMs > datingLags.outageMs) return false;
   const isStoppedUnit = victim.kind.effect === 'stops' && victim.facts.unit !== undefined;
   const isOfSameMachine = finding.node === victim.subject.node;
   return finding.cause === 'out-of-memory' && isStoppedUnit && isOfSameMachine && facts.culprit === victim.facts.unit;

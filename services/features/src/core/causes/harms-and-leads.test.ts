@@ -49,7 +49,6 @@ it.each([
   ['a full disk', findingAbout('disk/db//srv', 'filesystem-full'), 'possible', 'lead'],
   ['a read-only disk', findingAbout('disk/db//srv', 'filesystem-read-only'), 'possible', 'lead'],
   ['a kill of an unknown process', findingAbout('memory/db/', 'out-of-memory'), 'possible', 'lead'],
-  ['a kill of a needed unit', findingAbout('memory/db/', 'out-of-memory'), 'certain', 'cause'],
   ['a workload that is not ready', workloadDown('readiness'), 'certain', 'lead'],
   ['a workload that crashes', workloadDown('crash'), 'probable', 'probable-cause'],
 ] as const)('%s is a cause only if its link to the harm was seen', (_title, finding, certainty, link) => {

@@ -61,9 +61,7 @@ export function isWitnessedCause(finding: Finding, victims: readonly Finding[] =
   if (finding.harm !== undefined) return !isOnlyLead(finding);
   if (!isWitnessedFault(finding) || hasOnlyScatteredHarm(finding, victims)) return false;
   const harms = harmsAmong(victims);
-  // A kill for lack of memory is the only impairing fault that names its victim.
-  const isKill = finding.cause === 'out-of-memory' && harms.length > 0;
-  if (kindOf(finding.cause).effect === 'impairs' && !isKill) return false;
+  if (kindOf(finding.cause).effect === 'impairs') return false;
   return harms.length === 0 || harms.some(({ certainty }) => certainty !== 'possible');
 }
 

@@ -25,6 +25,7 @@ import {
 } from './exceptions.js';
 import { compareBadness } from './incident.js';
 import { isPortFault, type Observation, type Verdict, verdictsIn, workloadOf } from './outcome.js';
+import { PastEvents } from './past-events.js';
 import { type Problem, type Problems, rootOf, type SavedProblem } from './problem.js';
 import { Stopwatch } from './stopwatch.js';
 import { withQuietIf } from '../quiet.js';
@@ -76,6 +77,7 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
   readonly #ruleWindowMs: (rule: string) => number;
   readonly #exceptions: ExceptionSwitch;
   readonly #stopwatch: Stopwatch;
+  readonly #pastEvents = new PastEvents();
   /** The resolved critical problems, oldest first, each with the time of its end on the monotonic clock. */
   readonly #ended = new Map<Problem, number>();
   /** The checksum changes when any node starts or stops. The time is on the monotonic clock. */
@@ -204,7 +206,7 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
       problem.worst = finding;
       problem.worstForMs = textForMs;
     }
-    problem.finding = this.#withMuteOfCause(problem, finding);
+    problem.finding = this.#withMuteOfCause(problem, this.#pastEvents.review(problem, finding));
     // The incident log knows the id under which this problem was a cause before a restart.
     if (!problem.wasSeen && finding.incident !== undefined) {
       problem.incidentId = finding.incident;

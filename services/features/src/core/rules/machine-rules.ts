@@ -246,6 +246,7 @@ export const machineRuleKinds: FindingKinds = {
     class: 'machine',
     about: ['memory'],
     effect: 'impairs',
+    countsEvents: true,
     phrases: ['ran out of memory', 'ran out of memory'],
     meaning: 'The machine ran out of memory in the last hour, and the kernel killed processes.',
     advice:
