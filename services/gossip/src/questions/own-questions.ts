@@ -1,6 +1,7 @@
 /**
  * Follows the questions of this node: collects their answers, asks silent members again, and ends them (PROTOCOL 7.10).
- * Beyond the quota, questions wait for their turn. So a script that asks in a loop slows down, and starves no other reader.
+ * Beyond the quota, questions wait for their turn. So a script that asks one question after another slows down, and
+ * starves no other reader.
  */
 import type { NodeId } from '../format/bytes.js';
 import type { Input } from '../input.js';

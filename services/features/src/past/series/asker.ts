@@ -1,6 +1,7 @@
 /** Sends a question to machines through the gossip engine, and collects the payloads of their answers. */
 import type { EngineEvent, NodeId } from '@starling/gossip';
 import type { FeatureContext } from '../../core/feature.js';
+import { withDeadline } from '../../platform/scheduler.js';
 import type { OwnAnswers } from './own-answers.js';
 import { encodeQuestion, encodeRefusal, type SeriesQuestion } from './payloads.js';
 
@@ -26,7 +27,22 @@ export class Asker {
     this.#options = options;
   }
 
-  ask(nodes: readonly NodeId[], question: SeriesQuestion, timeoutMs: number): Promise<ReadonlyMap<NodeId, Uint8Array>> {
+  /**
+   * @param timeoutMs the time for the answers, which begins when the question has waited for its turn
+   * @param deadlineMs the time after which all machines count as silent, including the wait for the turn
+   */
+  async ask(
+    nodes: readonly NodeId[],
+    question: SeriesQuestion,
+    timeoutMs: number,
+    deadlineMs?: number,
+  ): Promise<ReadonlyMap<NodeId, Uint8Array>> {
+    const payloads = this.#askOnce(nodes, question, timeoutMs);
+    if (deadlineMs === undefined) return payloads;
+    return (await withDeadline(this.#options.scheduler, deadlineMs, payloads)) ?? new Map();
+  }
+
+  #askOnce(nodes: readonly NodeId[], question: SeriesQuestion, timeoutMs: number): Promise<Payloads> {
     const key = JSON.stringify([nodes, question]);
     const shared = this.#shared.get(key);
     if (shared !== undefined) return shared;

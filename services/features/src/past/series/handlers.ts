@@ -35,8 +35,8 @@ export interface HandlerOptions extends HistorySources, Pick<FeatureContext, 'no
   readonly removedMachines?: () => readonly RemovedMachine[];
 }
 
-/** Both rounds together stay below the five seconds for which a gateway waits. */
-const timeoutsMs = { first: 2_800, second: 1_400 } as const;
+/** Both rounds, with their waits for a turn, stay below the five seconds for which a gateway waits. */
+const timeoutsMs = { first: 2_800, second: 1_400, both: 4_600 } as const;
 
 interface Collected<Answer> {
   readonly answers: Map<NodeId, Answer>;
@@ -101,6 +101,7 @@ async function chartOf(options: HandlerOptions, audience: Audience, query: Value
   const nowMs = clock.now().wallMs - (clock.errorMs?.() ?? 0);
   const { question, limit } = readValuesQuery(query, audience.asked.length, nowMs);
   const unable = audience.unable.filter(({ id }) => audience.goneSinceMs(id) > question.range.fromMs);
+  const endsAtMs = clock.now().monotonicMs + timeoutsMs.both;
   const payloads = await asker.ask(audience.asked, question, timeoutsMs.first);
   const collected = collect({ asked: audience.asked, unable }, payloads, (payload) =>
     decodeValuesAnswer(payload, question),
@@ -130,8 +131,9 @@ async function chartOf(options: HandlerOptions, audience: Audience, query: Value
   };
   const firstRanking = addUp();
   const chosen = firstRanking.slice(0, limit).map(({ name }) => name);
+  const leftMs = Math.max(0, endsAtMs - clock.now().monotonicMs);
   // A line of one series has all its values from one machine, so no part of it can hide elsewhere.
-  const second = await askForHiddenLines(asker, answers, question, by === eachSeries ? [] : chosen);
+  const second = await askForHiddenLines(asker, answers, question, by === eachSeries ? [] : chosen, leftMs);
   for (const [id, answer] of second.answers) answers.set(id, answer);
   // The first answer of a machine that does not answer again has the right total, but may count a line in the rest.
   for (const { id } of second.missing) markIncomplete(collected, id, 'partial');
@@ -200,12 +202,13 @@ async function askForHiddenLines(
   answers: ReadonlyMap<NodeId, ValuesAnswer>,
   question: ValuesQuestion,
   chosen: readonly string[],
+  leftMs: number,
 ): Promise<Collected<ValuesAnswer>> {
   const mayHideLine = ({ lines, rest }: ValuesAnswer): boolean =>
     rest !== null && chosen.some((name) => !lines.some((line) => line.name === name));
   const asked = [...answers].flatMap(([id, answer]) => (mayHideLine(answer) ? id : []));
   if (asked.length === 0 || question.grouping.type === 'none') return { answers: new Map(), missing: [] };
-  const payloads = await asker.ask(asked, { ...question, chosen: chosen.map(hashOfName) }, timeoutsMs.second);
+  const payloads = await asker.ask(asked, { ...question, chosen: chosen.map(hashOfName) }, timeoutsMs.second, leftMs);
   return collect({ asked, unable: [] }, payloads, (payload) => decodeValuesAnswer(payload, question));
 }
 
