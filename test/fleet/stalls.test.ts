@@ -51,7 +51,8 @@ it('a killed node is told at once, and a node that stays frozen within 45 s', as
 });
 
 // With the seed 1038, the message about a return falls due after the death, which no stalling sender has noticed yet.
-const seeds = isThorough ? Array.from({ length: 300 }, (_, index) => 1_001 + index) : [1_038];
+// With the seed 1118, the victim has first lost all its peers to their stalls, which is no flapping of its connection.
+const seeds = isThorough ? Array.from({ length: 300 }, (_, index) => 1_001 + index) : [1_038, 1_118];
 
 it.each(seeds)('a death amid random stalls is told in time, and is not taken back (seed %i)', async (seed) => {
   const { toldAfterMs, falseReturns, falseDeaths, story } = await playRandomStalls(seed);

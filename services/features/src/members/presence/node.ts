@@ -13,7 +13,7 @@ import { expiryRemedyOf, renewalSettings, renewerOf } from '../../core/rules/cer
 import { daemonSetSettings } from '../../platform/kubernetes/settings.js';
 import { graceSettings } from '../../platform/machine/settings.js';
 import { notificationsKind } from '../../records/notification-records.js';
-import { recentStalls } from '../../records/stalls.js';
+import { listeningPeersKind, recentStalls } from '../../records/stalls.js';
 import { catchingUpFindings, withoutAbsencesWhileCatchingUp } from './catching-up.js';
 import { cutOffGraph } from './cut-off.js';
 import { ephemeralKind } from '../../core/ephemeral.js';
@@ -93,6 +93,7 @@ export const membershipFeature: Feature<typeof settings> = {
     const followPeers = watchLostPeers({ clock, links, publish }, () => isSlowed);
     // A sender publishes its counters of messages after each delivery.
     network.onRecord(notificationsKind, (node) => (node === self.id ? outageCounter.onDelivery() : undefined));
+    network.onRecord(listeningPeersKind, (node) => (node === self.id ? outageCounter.onDelivery() : undefined));
     /** Why a peer rejected this node's last attempt to connect. Reset to null when any record arrives from a peer. */
     let refusal: string | null = null;
     /** When this node last found its own certificate expired, on the monotonic clock. */

@@ -38,7 +38,10 @@ export class OutageCounter {
     return this.#lost.length > 1 && others.length === 0 && host !== undefined && !/^(127\.|\[::1\])/.test(host);
   }
 
-  /** Notes that this node has delivered a notification. Its own line works then, so a present outage does not count. */
+  /**
+   * Notes that a notification or a probe of a lost peer has arrived. The line of this node works then, so a present outage
+   * does not count.
+   */
   onDelivery(): void {
     if (this.#connections.size === 0) this.#outage = null;
   }
