@@ -170,6 +170,12 @@ describe('a finding of one machine', () => {
     });
   });
 
+  it('does not name the upgrade of the package starling before the fault of another service', () => {
+    const sentenceAfter = (name: string) =>
+      sentencesOf({ a: { changes: [before(0.5, 'upgraded', name)] } }, [draftOf('a', 'x')])['a'];
+    expect([sentenceAfter('openssl'), sentenceAfter('starling')]).toEqual([expect.stringContaining('openssl'), '']);
+  });
+
   it('names neither older nor later changes, nor the end of the service itself', () => {
     const changes = [
       before(16, 'upgraded', 'postgresql-16'),

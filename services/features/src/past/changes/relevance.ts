@@ -108,7 +108,7 @@ export class Relevance {
     const { cause } = this.#finding;
     if (sideEffects.has(type)) return this.isOnPath(change);
     if (type === 'boot') return !resourceTypes.has(this.#type);
-    if (type === 'version') return kindOf(cause).class === 'monitoring' || cause === 'crash-loop';
+    if (isOfStarling(change)) return kindOf(cause).class === 'monitoring' || cause === 'crash-loop';
     if (type === 'address-added' || type === 'address-removed')
       return networkTypes.has(this.#type) || kindOf(cause).class === 'network' || this.#type === 'check';
     if (type === 'clock-step') return /clock|certificate|overdue/.test(cause);
@@ -137,6 +137,11 @@ export class Relevance {
   isOwn(change: PlacedChange): boolean {
     return subjectsOfChange(change).some((id) => this.#own.has(id));
   }
+}
+
+/** Starling serves no request, so its own release explains only its own faults. */
+function isOfStarling({ type, subject }: PlacedChange): boolean {
+  return type === 'version' || ((type === 'upgraded' || type === 'installed') && subject === 'starling');
 }
 
 /** Returns the subject of a finding, and the unit or the workloads that its facts name, such as the largest consumer. */
