@@ -352,8 +352,17 @@ export class OwnChecks {
     const { network, self } = this.#options;
     const saved = this.#options.saved.loaded;
     const savedVote = saved?.votes[saved.names.indexOf(check.name)];
-    const earlier =
-      saved && savedVote ? [{ vote: savedVote, atMs: saved.atMs, quality: findQuality(saved.qualities, check) }] : [];
+    const earlier: EarlierVote[] =
+      saved && savedVote
+        ? [
+            {
+              vote: savedVote,
+              atMs: saved.atMs,
+              quality: findQuality(saved.qualities, check),
+              pass: saved.passes?.find((pass) => pass.check === check.id),
+            },
+          ]
+        : [];
     const probers = this.#assignment.get(check)?.regular ?? [];
     const ownZone = zoneOf(this.#nodes.find(({ id }) => id === self.id)?.labels ?? {});
     for (const { id, labels } of check.isOnEachNode ? [] : this.#nodes) {
@@ -420,7 +429,12 @@ export class OwnChecks {
   #trackVotes(): void {
     if (!this.#isTracked)
       this.#options.saved.track(
-        () => ({ ...this.#prober.votes(), names: this.names, qualities: this.#prober.qualities() }),
+        () => ({
+          ...this.#prober.votes(),
+          names: this.names,
+          qualities: this.#prober.qualities(),
+          passes: this.#prober.lastPasses(() => true),
+        }),
         slotMs,
       );
     this.#isTracked = true;

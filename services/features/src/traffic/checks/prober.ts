@@ -17,6 +17,8 @@ export interface EarlierVote {
   readonly vote: Vote;
   readonly atMs: number;
   readonly quality: CheckQuality | undefined;
+  /** The last pass that this node saw before its restart. */
+  readonly pass?: LastPass | undefined;
 }
 
 export interface CheckProberOptions extends Pick<FeatureContext, 'clock' | 'scheduler'> {
@@ -59,6 +61,8 @@ interface Task {
   passedAtMs: number | null;
   /** The unbroken series of passes that ends with the last passing probe. */
   series?: Pick<LastPass, 'firstAtMs' | 'maxPauseMs'>;
+  /** The last pass of the previous run, which counts until a probe of this run has passed. */
+  readonly earlierPass: LastPass | undefined;
   /** When the last probe began and when the next probe is due, on the monotonic clock. */
   startedAtMs: number;
   dueAtMs: number;
@@ -129,11 +133,11 @@ export class Prober {
 
   /** Returns when each failing check last passed. */
   lastPasses(alsoOf: (check: ServiceCheck) => boolean = () => false): LastPass[] {
-    return this.#published.flatMap(({ check, wasFailing, passedAtMs, series }) =>
-      (wasFailing === true || alsoOf(check)) && passedAtMs !== null
-        ? { check: check.id, atMs: passedAtMs, ...series }
-        : [],
-    );
+    return this.#published
+      .filter(({ check, wasFailing }) => wasFailing === true || alsoOf(check))
+      .flatMap(({ check, passedAtMs, series, earlierPass = [] }) =>
+        passedAtMs === null ? earlierPass : { check: check.id, atMs: passedAtMs, ...series },
+      );
   }
 
   /** Brings the next probe of each passing check forward to just after the given Unix time, if there is such a time. */
@@ -328,6 +332,7 @@ function createTask(check: ServiceCheck, earlier: EarlierVote | undefined, pace:
     ),
     pace,
     passedAtMs: null,
+    earlierPass: hasResult ? earlier.pass : undefined,
     startedAtMs: Number.NEGATIVE_INFINITY,
     dueAtMs: 0,
     lastFailure: earlier?.quality?.failure ?? null,

@@ -4,7 +4,7 @@
  */
 import { toHex } from '@starling/gossip/format';
 import { decodeStored, type StateDeclaration, stored } from '../../core/state.js';
-import { type CheckQuality, checkQualityKind, type Votes, votesKind } from './record.js';
+import { type CheckQuality, checkQualityKind, type LastPass, lastPassesKind, type Votes, votesKind } from './record.js';
 
 export interface SavedVotes extends Votes {
   /**
@@ -13,12 +13,14 @@ export interface SavedVotes extends Votes {
    */
   readonly names: readonly string[];
   readonly qualities?: readonly CheckQuality[];
+  readonly passes?: readonly LastPass[];
 }
 
 interface StoredVotes {
   readonly names: readonly string[];
   readonly votes: string;
   readonly qualities?: string | undefined;
+  readonly passes?: string | undefined;
 }
 
 /** The results are stored in their wire format, so the file stays compatible across releases. */
@@ -26,15 +28,20 @@ export const votesFile: StateDeclaration<SavedVotes, StoredVotes> = {
   name: 'checks.json',
   maxBytes: 65_536,
   content: 'results of checks',
-  schema: stored.object({ names: stored.list(stored.text), votes: stored.text }, { qualities: stored.text }),
-  toStored: ({ names, qualities, ...votes }) => ({
+  schema: stored.object(
+    { names: stored.list(stored.text), votes: stored.text },
+    { qualities: stored.text, passes: stored.text },
+  ),
+  toStored: ({ names, qualities, passes, ...votes }) => ({
     names,
     votes: toHex(votesKind.encode(votes)),
     qualities: qualities && toHex(checkQualityKind.encode(qualities)),
+    passes: passes && toHex(lastPassesKind.encode(passes)),
   }),
   fromStored: ({ names, ...hex }) => {
     const votes = decodeStored(votesKind, hex.votes);
     const qualities = hex.qualities === undefined ? null : decodeStored(checkQualityKind, hex.qualities);
-    return votes && { ...votes, names, ...(qualities && { qualities }) };
+    const passes = hex.passes === undefined ? null : decodeStored(lastPassesKind, hex.passes);
+    return votes && { ...votes, names, ...(qualities && { qualities }), ...(passes && { passes }) };
   },
 };

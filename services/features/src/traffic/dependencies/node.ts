@@ -14,7 +14,7 @@
  */
 import { readOneOf, setting } from '@starling/runtime';
 import { noteBlindSpot } from '../../core/blind-spots.js';
-import type { Feature, RunningFeature } from '../../core/feature.js';
+import type { Feature, FeatureContext, RunningFeature } from '../../core/feature.js';
 import { namespaceFilter } from '../../platform/kubernetes/selection.js';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
 import { consumerSettings, publishesNames } from '../../platform/machine/settings.js';
@@ -63,10 +63,8 @@ export const dependenciesFeature: Feature<typeof settings> = {
     if (dependencies === 'auto' && workloads !== 'off' && publishesNames('auto', machine))
       return { ...reading, ...(await learnPodEdges(context, namespaceFilter(workloadNamespaces), daemonSet)) };
     if (dependencies === 'auto' && container === 'pod') return reading;
-    const saved = await context.state(dependenciesFile);
-    const ends = new HostEnds(context, saved.loaded?.edges ?? [], context.settings.probes ? context.probes : null);
-    saved.track(() => ({ edges: ends.edges.save() }), saveIntervalMs);
     const showsNames = publishesNames(consumers, machine);
+    const ends = await restoreHostEnds(context, showsNames);
     const watcher = new Watcher(context, ends, showsNames);
     const containers = showsNames ? await learnAboutContainers(context, ends.containers, watcher) : null;
     const hasOwnUnits = showsNames && machine.root === '' && machine.host.system.ownAddress === undefined;
@@ -84,3 +82,16 @@ export const dependenciesFeature: Feature<typeof settings> = {
     };
   },
 };
+
+async function restoreHostEnds(
+  context: FeatureContext<{ readonly probes: boolean }>,
+  showsNames: boolean,
+): Promise<HostEnds> {
+  const saved = await context.state(dependenciesFile);
+  const { edges = [], closedPorts = [] } = saved.loaded ?? {};
+  const ends = new HostEnds(context, edges, context.settings.probes ? context.probes : null);
+  const shown = closedPorts.map(({ port, owner }) => ({ port, owner: showsNames ? owner : '' }));
+  ends.ports.restore(shown, context.clock.now().monotonicMs);
+  saved.track(() => ({ edges: ends.edges.save(), closedPorts: ends.ports.closed }), saveIntervalMs);
+  return ends;
+}

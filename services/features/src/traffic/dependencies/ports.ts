@@ -95,8 +95,32 @@ interface Port {
   clearedAtMs: number;
 }
 
+export type ClosedPort = Pick<ServedPort, 'port' | 'owner'>;
+
 export class PortJudge {
   readonly #ports = new Map<number, Port>();
+
+  /** The ports that have stopped listening. No scan can find them, so the node saves them. */
+  get closed(): ClosedPort[] {
+    return [...this.#ports].flatMap(([port, { isListening, listener }]) =>
+      isListening ? [] : { port, owner: listener.owner },
+    );
+  }
+
+  restore(closed: readonly ClosedPort[], nowMs: number): void {
+    for (const { port, owner } of closed) {
+      const listener = {
+        port,
+        owner,
+        inodes: [],
+        isLoopbackOnly: false,
+        waiting: 0,
+        container: '',
+        isRestartedByHand: false,
+      };
+      this.#ports.set(port, { ...newPort(listener, nowMs), firstSeenMs: Number.NEGATIVE_INFINITY, isListening: false });
+    }
+  }
 
   hasRestarted({ port, inodes }: Pick<PortListener, 'port' | 'inodes'>): boolean {
     return this.#ports.get(port)?.listener.inodes.some((inode) => inodes.includes(inode)) === false;

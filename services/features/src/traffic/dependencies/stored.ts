@@ -3,6 +3,7 @@ import type { Schema } from '@starling/contract';
 import { type StateDeclaration, stored } from '../../core/state.js';
 import type { SavedEdge } from './edges.js';
 import type { SavedOwner } from './namespaces.js';
+import type { ClosedPort } from './ports.js';
 
 const failureSchema = stored.object({ sinceMs: stored.number, isRefused: stored.boolean });
 
@@ -21,11 +22,17 @@ function edgesSchema(address: Schema): Schema {
   );
 }
 
-export const dependenciesFile: StateDeclaration<{ readonly edges: readonly SavedEdge[] }> = {
+export const dependenciesFile: StateDeclaration<{
+  readonly edges: readonly SavedEdge[];
+  readonly closedPorts?: readonly ClosedPort[];
+}> = {
   name: 'dependencies.json',
   maxBytes: 524_288,
   content: 'servers that this machine uses',
-  schema: stored.object({ edges: edgesSchema({ type: 'string', pattern: '^[0-9a-f.:]+$' }) }),
+  schema: stored.object(
+    { edges: edgesSchema({ type: 'string', pattern: '^[0-9a-f.:]+$' }) },
+    { closedPorts: stored.list(stored.object({ port: stored.integer, owner: stored.text })) },
+  ),
 };
 
 /** A node learns either about pods or about containers, so both share this file. */
