@@ -8,6 +8,8 @@ import { MadeUpCluster } from './rig/cluster.js';
 import { Fleet } from './rig/fleet.js';
 import { hosts } from './rig/layouts.js';
 import type { ServiceSpec } from './rig/service.js';
+import { clusterScenarioOf } from './search/cluster/generator.js';
+import { expectRightAnswers } from './search/expect.js';
 
 const app: ServiceSpec = { name: 'app', ports: [80], calls: ['host-3:5432'] };
 const database: ServiceSpec = { name: 'postgresql', ports: [5_432] };
@@ -108,4 +110,9 @@ it('a closed port that was told as a suspicion sends nothing when its rule fires
   machine.service('postgresql').kill();
   await fleet.run('3m');
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Critical: shop is down, probably because .*port 5432/)]);
+});
+
+it('the loss of one of two machines with cluster DNS puts no other workload at risk', async () => {
+  const steps = [{ at: 5, act: 'power-cut', on: 'node-1' }] as const;
+  expect(await expectRightAnswers({ ...clusterScenarioOf(611_020), steps, end: 100 })).not.toEqual([]);
 });

@@ -2,6 +2,7 @@
  * Names the checks that a new fault is about to take down. A lost machine is known within seconds, and a check needs longer
  * to fail. The first message therefore names these checks, and their failure needs no second message.
  */
+import { type Exception, type ExceptionSwitch, holds } from '../exceptions.js';
 import type { Blames } from './blame.js';
 import { doubtOf, doubts, letsRequestsThrough, type Link } from './evidence.js';
 import { type Fault, type GroupingContext, isFullDisk, isSuspicion } from './fault.js';
@@ -12,6 +13,16 @@ import { anyDiskOf, parseSubject } from './subject.js';
 /** After these times, the checks above a fault have been probed, so that a check without a finding is safe. */
 const riskTimes = { withoutVictimMs: 45_000, withVictimMs: 120_000 } as const;
 const maxNames = 8;
+
+const assumedMachineIsNoRisk: Exception<Link> = {
+  name: 'assumed-machine-is-no-risk',
+  reason:
+    'A machine with one of several name servers is lost, which puts no check at risk that is only assumed to use it.',
+  mends: 'Story: the loss of one of two machines with cluster DNS puts no other workload at risk',
+  applies: ({ cause, isAssumed }) => isAssumed === true && cause.kind.class === 'absence',
+};
+
+export const riskExceptions = [assumedMachineIsNoRisk] as const;
 
 /** Returns the names of the checks at risk for each cause that is new. */
 export function checksAtRisk(
@@ -34,7 +45,7 @@ export function checksAtRisk(
   // A check that is at risk has not been probed since the fault, so the checks that need that check are at risk too.
   const linksAt = spreadFaults(faults, checks, context, new Set(checks));
   for (const check of checks.sort()) {
-    const reaching = (linksAt.get(check) ?? []).filter(predictsOutage);
+    const reaching = (linksAt.get(check) ?? []).filter((link) => predictsOutage(link, context.exceptions));
     for (const cause of new Set(reaching.map((link) => causes.get(link.cause)?.cause ?? link.cause))) {
       const known = names.get(cause);
       if (known !== undefined && known.length < maxNames) known.push(parseSubject(check).name);
@@ -56,6 +67,7 @@ export function disksAwaitingProbes(faults: readonly Fault[], nowMs: number, gra
   return new Set(disks.filter(({ subject }) => needed.has(anyDiskOf(subject.id) ?? subject.id)));
 }
 
-function predictsOutage(link: Link): boolean {
-  return link.doubt < doubts.possible && !letsRequestsThrough(link) && link.isFailedProbe !== true;
+function predictsOutage(link: Link, exceptions: ExceptionSwitch): boolean {
+  const isTotal = link.doubt < doubts.possible && !letsRequestsThrough(link) && link.isFailedProbe !== true;
+  return isTotal && !holds(assumedMachineIsNoRisk, link, exceptions);
 }

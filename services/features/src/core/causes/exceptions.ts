@@ -1,5 +1,6 @@
 /** All exceptions of the grouping. The search for wrong answers switches each of them off to measure its value. */
 import type { NamedException } from '../exceptions.js';
+import { riskExceptions } from './at-risk.js';
 import { blameExceptions } from './blame.js';
 import { timeExceptions } from './evidence.js';
 import { groupingExceptions } from './grouping.js';
@@ -13,5 +14,6 @@ export const graphExceptions: readonly NamedException[] = [
   ...objectionExceptions,
   ...blameExceptions,
   ...harmExceptions,
+  ...riskExceptions,
   ...groupingExceptions,
 ];

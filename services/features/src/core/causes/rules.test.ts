@@ -390,7 +390,7 @@ it('a new fault names the checks that have no other way, until these checks have
   expect(riskOf('db', shopWith({}), 0.2)).toEqual(['shop']);
   expect(riskOf('db', shopWith({}), 1)).toBeUndefined();
   expect(riskOf('a', balanced(), 0.2)).toBeUndefined();
-  expect(riskOf('db', shopWith({ isAssumed: true }), 0.2)).toEqual(['shop']);
+  expect(riskOf('db', shopWith({ isAssumed: true }), 0.2)).toBeUndefined();
 });
 
 it('dead DNS puts the checks that are assumed to use it at risk, and unreliable DNS does not', () => {
