@@ -100,7 +100,7 @@ function subjectOf(text: string, { checks, services, hosts }: System): Subject {
   }
   const [, server] = text.split(' cannot reach ');
   const workload = services.find(({ id, name }) =>
-    [id, name].includes(/^[\w-]+\/[\w-]+/.exec(server ?? text)?.[0] ?? ''),
+    [id, name].includes(/(?<=^|^the CronJob )[\w-]+\/[\w-]+/.exec(server ?? text)?.[0] ?? ''),
   );
   if (workload !== undefined) return { text, type: server === undefined ? 'service' : 'path', ids: [workload.id] };
   // On hosts, the entrance of the shop has the name of the balancer's machine and port, or the name that nginx declares.

@@ -12,3 +12,8 @@ it('a starved machine is not called missing after its node has restarted', async
 it('a seed gives the same run each time', async () => {
   expect(await play(scenarioOf(1))).toEqual(await play(scenarioOf(1)));
 });
+
+// In the seed 510013, the last good probe clears a dead primary. In the seed 610053, a failing check briefly lacks its result.
+it.each([510_013, 610_053])('an upgrade during the outage of seed %i brings no wrong cause', async (seed) => {
+  expect(await expectRightAnswers({ ...scenarioOf(seed), circumstance: 'restarted' })).not.toEqual([]);
+});

@@ -6,7 +6,7 @@ import { isOutage } from '../finding-kinds.js';
 import { type Exception, findException, holds } from '../exceptions.js';
 import { canDoHarm, isBroad, isWitnessed } from './broad-faults.js';
 import { datingLagOf, datingLags, latestStartOf, letsRequestsThrough, type Link } from './evidence.js';
-import { type Fault, type GroupingContext, isDated, isFullDisk, isStoppedOnRequest } from './fault.js';
+import { type Fault, type GroupingContext, isDated, isFullDisk, isPlanned, isStoppedOnRequest } from './fault.js';
 
 /** A fault that has reached the subject of a victim. */
 export interface Candidate extends Link {
@@ -105,6 +105,13 @@ const principles: readonly Objection[] = [
     verdict: 'The service was stopped on request.',
     applies: ({ victim, cause, isRemote }) =>
       isRemote && isStoppedOnRequest(victim) && cause.subject.node !== victim.subject.node,
+  },
+  {
+    name: 'no-result',
+    reason: 'The probers of the shop restart, so nobody knows for some seconds how the shop fails, or since when.',
+    verdict: 'The check has no result at the moment.',
+    applies: ({ victim, cause, isRemote }) =>
+      victim.finding.quietReasons?.includes('awaits-result') === true && (isRemote || !isPlanned(cause)),
   },
   {
     name: 'guess',

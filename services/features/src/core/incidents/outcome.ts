@@ -108,7 +108,7 @@ export function verdictsIn(
 
 /**
  * A hang without a failed check is resolved only when its client is no longer stuck. If the client's node is gone, or has
- * restarted and learned the long waits as its baseline, nobody can observe the recovery, and the hang ends as unmeasured.
+ * restarted and may have lost its baseline, nobody can observe the recovery, and the hang ends as unmeasured.
  * Returns undefined for a hang that is resolved, and for other findings.
  */
 function verdictOnHang(

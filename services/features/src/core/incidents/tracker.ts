@@ -293,7 +293,7 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
     problem.goodSinceMs = isRecovery(verdict) ? (problem.goodSinceMs ?? nowMs) : null;
     // Right after its start, this node does not know the other nodes yet, and must not take them for forgotten.
     if (!wasSeen && nowMs - problem.addedAtMs < problemLimits.restartMs) return { state: 'unknown' };
-    if (this.#isAnyNodeRelearning(problem)) return { state: 'unknown' };
+    if (this.#isAnyNodeRelearning(problem) || this.#awaitsReporter(problem, verdict)) return { state: 'unknown' };
     if (problem.goodSinceMs === null || node === undefined || node.incarnation === incarnation || isAbsence(finding))
       return verdict;
     const ruleMs = finding.isCondition ? this.#ruleWindowMs(finding.cause) : (kindOf(finding.cause).relearnMs ?? 0);
@@ -306,6 +306,13 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
     if (finding.node !== '' || goodSinceMs === null) return false;
     const sinceMs = Math.min(goodSinceMs, this.#processes.changedAtMs);
     return this.#now.monotonicMs - sinceMs < (kindOf(finding.cause).relearnMs ?? 0);
+  }
+
+  /** A node that has reported a hang keeps its usual waits across a restart, and so finds a lasting hang again. */
+  #awaitsReporter({ finding }: Tracked, verdict: Verdict): boolean {
+    const isUnmeasured = verdict.state === 'ended' && verdict.withdrawal === 'unmeasured';
+    const isRecent = this.#now.monotonicMs - this.#processes.changedAtMs < problemLimits.recoveryMs;
+    return isUnmeasured && isRecent && factsOf(finding).reporter !== undefined;
   }
 
   #followProcesses(nodes: readonly NodeStatus[]): void {
