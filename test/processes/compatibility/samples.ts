@@ -85,6 +85,7 @@ export interface Sample {
   readonly expectedFromRelease?: unknown;
 }
 
+const workerEnd = { unit: 'worker.service', side: 'client', port: 6_379 } as const;
 const timeMs = Date.UTC(2027, 0, 15, 8);
 const nodeId = 'ab'.repeat(32);
 
@@ -380,17 +381,7 @@ export const samples: Readonly<Record<string, Sample>> = {
     ],
   }),
   'usual-waits.json': textSample(JSON.stringify, (text) => parseState(usualWaitsFile, text), {
-    places: [
-      {
-        place: 'host',
-        edges: [
-          {
-            end: { unit: 'worker.service', side: 'client', port: 6_379 },
-            load: { waiting: 1, slow: 1, longestMs: 30_000 },
-          },
-        ],
-      },
-    ],
+    places: [{ place: 'host', edges: [{ end: workerEnd, load: { waiting: 1, slow: 1, longestMs: 30_000 } }] }],
   }),
   'namespace-edges.json': textSample(JSON.stringify, (text) => parseState(namespaceEdgesFile, text), {
     owners: [

@@ -62,7 +62,7 @@ interface Task {
   /** The unbroken series of passes that ends with the last passing probe. */
   series?: Pick<LastPass, 'firstAtMs' | 'maxPauseMs'>;
   /** The last pass of the previous run, which counts until a probe of this run has passed. */
-  readonly earlierPass: LastPass | undefined;
+  earlierPass?: LastPass | undefined;
   /** When the last probe began and when the next probe is due, on the monotonic clock. */
   startedAtMs: number;
   dueAtMs: number;
@@ -200,11 +200,12 @@ export class Prober {
         previous.delete(check.name);
         continue;
       }
-      const earlier = running
+      const earlier: EarlierVote | undefined = running
         ? { vote: running.vote, atMs: running.stripAtMs, quality: qualityOf(running) }
         : this.#options.earlierVoteOf(check);
       const pace = new Pace((suspicion) => this.#options.mayRaiseRate?.(task.check, suspicion) ?? true);
       const task: Task = createTask(check, earlier, pace, this.#options.clock.now().wallMs);
+      if (task.wasFailing !== null) task.earlierPass = earlier?.pass;
       this.#tasks.set(check.name, task);
       this.#schedule(task, staggerMs * started++);
     }
@@ -332,7 +333,6 @@ function createTask(check: ServiceCheck, earlier: EarlierVote | undefined, pace:
     ),
     pace,
     passedAtMs: null,
-    earlierPass: hasResult ? earlier.pass : undefined,
     startedAtMs: Number.NEGATIVE_INFINITY,
     dueAtMs: 0,
     lastFailure: earlier?.quality?.failure ?? null,
