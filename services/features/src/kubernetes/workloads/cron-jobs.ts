@@ -27,7 +27,7 @@ export function findBlockedPods(pods: readonly WorkloadPod[], nowMs: number): Wo
 interface Wait {
   /** The scheduled times of the first two runs. */
   readonly runsMs: readonly number[];
-  /** Since when a run has been active although the second run was due. A resumed CronJob starts a run that was due long ago. */
+  /** Since when this node has seen the second run be due. A resumed CronJob starts a run that was due long ago. */
   readonly lateSinceMs: number | undefined;
 }
 
@@ -56,10 +56,14 @@ export class CronJobReporter {
       const isBlocked = blockedPods.some(
         (pod) => pod.createdAtMs > succeededAtMs && activeJobs.some((job) => isPodOfJob(pod, name, job)),
       );
-      const hangs = nowMs - (wait.lateSinceMs ?? nowMs) >= maxLateMs;
-      const isOverdue = endedRuns.length === 2 || isBlocked || hangs;
+      const isLate = nowMs - (wait.lateSinceMs ?? nowMs) >= maxLateMs;
+      const isOverdue = endedRuns.length === 2 || isBlocked || isLate;
+      const hangs = isLate && activeJobs.length > 0;
       if (!isOverdue && endedRuns.length === 0) return [];
-      return { ...fact(name, 'run-failed', hangs ? unendingRun : '', wait.runsMs[0] ?? nowMs), isOverdue };
+      return {
+        ...fact(name, 'run-failed', hangs ? unendingRun : '', wait.runsMs[0] ?? cronJob.secondDueAtMs ?? nowMs),
+        isOverdue,
+      };
     });
     return reports
       .sort((a, b) => Number(b.isOverdue) - Number(a.isOverdue) || (a.name < b.name ? -1 : 1))
@@ -73,9 +77,9 @@ function nextWait(
   reportedRunMs: number | undefined,
   nowMs: number,
 ): Wait {
-  const { scheduledAtMs, succeededAtMs, activeJobs, secondDueAtMs = Number.POSITIVE_INFINITY } = cronJob;
+  const { scheduledAtMs, succeededAtMs, secondDueAtMs = Number.POSITIVE_INFINITY } = cronJob;
   const seenMs = new Set([reportedRunMs ?? 0, ...(wait?.runsMs ?? []), scheduledAtMs]);
-  const isLate = activeJobs.length > 0 && nowMs >= secondDueAtMs;
+  const isLate = nowMs >= secondDueAtMs;
   return {
     runsMs: [...seenMs]
       .filter((runMs) => runMs > (succeededAtMs ?? 0))

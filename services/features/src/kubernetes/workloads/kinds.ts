@@ -49,7 +49,7 @@ export const workloadKinds: FindingKinds = {
     isHarm: true,
     phrases: ['keeps failing', 'keep failing'],
     meaning:
-      'A Kubernetes CronJob has succeeded before, and its last two runs have failed, or its pod has lacked its image or its configuration for five minutes, or it still runs without a success six hours after its second run was due.',
+      'A Kubernetes CronJob has succeeded before, and its last two runs have failed, or its pod has lacked its image or its configuration for five minutes, or it still has no success six hours after its second run was due.',
     advice: 'Read the log of its last pod. `kubectl get jobs` lists the runs.',
   },
   'rollout-stuck': {

@@ -192,6 +192,20 @@ it('a daily CronJob whose run hangs is reported six hours after its second run w
   expect(reporter.report([recovered], earlier, 56 * hourMs)).toEqual([]);
 });
 
+it('a CronJob whose runs never start is reported six hours after its second run was due', () => {
+  const cronJob = {
+    name: 'a/b',
+    scheduledAtMs: 0,
+    succeededAtMs: 1,
+    secondDueAtMs: 2,
+    activeJobs: [],
+    isSuspended: false,
+  };
+  const reporter = new CronJobReporter();
+  const reports = [1, 6, 7].map((hour) => reporter.report([cronJob], [], hour * 3_600_000));
+  expect(reports).toMatchObject([[], [], [{ isOverdue: true, reason: '' }]]);
+});
+
 /** A run begins each minute. `+` succeeds, `-` fails, and `.` never ends. */
 function isCronJobReported(runs: string, runSeconds: number): boolean {
   const reporter = new CronJobReporter();
