@@ -2,24 +2,38 @@
  * A router that passes on long polls waits for its backend, just as a router before a hung backend does. Its counts tell the
  * two apart: long polls end with good answers, and leave the fast answers as they were (requests/counter-judge.ts).
  */
-import { factsOf, type Finding } from '@starling/contract';
+import { factsOf, type Finding, groupBy } from '@starling/contract';
 import type { FinderView } from '../../core/finder.js';
 import { type CountedRequests, requestCountsKind } from '../../records/request-counts.js';
 
 /** This share of slow answers would have opened an alarm if visitors were worse off. */
 const alarmingShare = 0.28;
 
-/** Drops the findings about such waits, so that they neither warn nor pass for the cause of another site's harm. */
+/** A wait may last this many times as long as the mean of the long requests. */
+const durationMargin = 1.5;
+
+/**
+ * Drops the findings about such waits. A counter does not name its backend, so it explains a wait only if its long requests
+ * last as long as that wait, and if no second wait of the router fits too. The hang of another backend therefore stays.
+ */
 export function withoutHarmlessWaits(
   findings: readonly Finding[],
   { record }: Pick<FinderView, 'record'>,
 ): readonly Finding[] {
-  return findings.filter((finding) => {
-    if (finding.cause !== 'service-waiting') return true;
-    const { reporter, waitingUnit } = factsOf(finding);
+  const waits = findings.filter(({ cause }) => cause === 'service-waiting');
+  const harmless = [...groupBy(waits, (wait) => factsOf(wait).reporter)].flatMap(([reporter, ofReporter]) => {
     const counters = reporter === undefined ? [] : (record(requestCountsKind, reporter)?.counters ?? []);
-    return !counters.some((counter) => counter.unit === waitingUnit && hasLongRequests(counter));
+    return counters.filter(hasLongRequests).flatMap((counter) => {
+      const fitting = ofReporter.filter((wait) => fits(wait, counter));
+      return fitting.length === 1 ? fitting : [];
+    });
   });
+  return findings.filter((finding) => !harmless.includes(finding));
+}
+
+function fits(wait: Finding, { unit, meanMs, timed, slow }: CountedRequests): boolean {
+  const waitMs = 1_000 * Number(wait.evidence['waitSeconds']);
+  return factsOf(wait).waitingUnit === unit && waitMs <= (durationMargin * meanMs * timed) / slow;
 }
 
 /** A doubtful counter is about to decide whether its slow answers do harm. */
