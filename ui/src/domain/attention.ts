@@ -124,7 +124,9 @@ function wordsOf({ type, findings }: FindingRow, host: string): Pick<AttentionIt
   const hasTitle = [first.statement, first.title, first.harm, first.leads].some((part) => part !== undefined);
   // A cause or a lead has a row of its own, so the facts below the title describe the harm.
   const details = hasTitle ? describeBelowTitle(first.harm ?? first) : '';
-  const facts = [details, host && `it runs on ${host}`].filter((part) => part !== '');
+  // The machine of a finding about requests is only the router's machine.
+  const place = host === '' || 'counted' in first.evidence ? '' : `it runs on ${host}`;
+  const facts = [details, place].filter((part) => part !== '');
   return {
     title: `${hasTitle ? describeIncidentTitle(first) : describeFinding(first)}${more}`,
     text: facts.join('; '),

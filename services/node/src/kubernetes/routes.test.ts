@@ -25,6 +25,7 @@ it('the snapshot follows the Ingresses, and stays the same object until they cha
   putIngress(80);
   await eventually('the Ingress is listed', () => portOf() === 80 && api.watching === 10);
   const before = watch.snapshot();
+  expect(before?.routes[0]?.rules[0]?.counterNames).toContain('default-backend@kubernetes');
   expect(watch.snapshot()).toBe(before);
   putIngress(81);
   await eventually('the change has arrived', () => portOf() === 81);

@@ -166,6 +166,8 @@ export function ingressOf({ metadata = {}, spec = {}, status }: V1Ingress): Clus
     if (service === undefined || service.port?.name === 'use-annotation') return { service: '', port: 0 };
     const port = service.port?.number ?? service.port?.name ?? 0;
     const counterNames = counterNamesOfIngress(metadata, { name: service.name, port });
+    // Traefik has a fixed name for the default backend of an Ingress without rules.
+    if ((spec.rules ?? []).length === 0) counterNames.push('default-backend@kubernetes');
     return { service: `${namespace}/${service.name}`, port, counterNames };
   };
   const { rules = [], defaultBackend } = spec;

@@ -5,6 +5,7 @@ import {
   describeOpening,
   describeRecovery,
   describeStart,
+  factsOf,
   type Finding,
   type FirstCommand,
   firstCommandOf,
@@ -216,6 +217,8 @@ function recoveryOf(item: MessageItem, now: Date): string {
 }
 
 function placeOf({ finding, zone, status }: MessageItem): string {
+  // The machines of a finding about requests are the router's machines, and the failing backend may run elsewhere.
+  if (factsOf(finding).counted !== undefined) return '';
   if (zone === undefined || (isOnlyLead(finding) && status === 'begun') || finding.subject.type === 'zone') return '';
   return ` (${/^zone\b/i.test(zone) ? zone : `zone ${zone}`})`;
 }

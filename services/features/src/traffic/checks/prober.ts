@@ -265,7 +265,6 @@ export class Prober {
       task.certainSinceMs !== sinceMs &&
       Math.abs(start.wallMs - sinceMs) + unansweredMsOf(check, result) < check.allowedOutageMs;
     if (!hasFailed || (attempts.isDown && !isAllowedOutage)) this.#record(task, result, sinceMs);
-    if (outcome === 'passed') this.#options.onPass?.(check);
     if (hasLevelChanged(before, attempts.quality)) onQuality(check, attempts.quality);
   }
 
@@ -288,6 +287,7 @@ export class Prober {
     task.errorPage = result.errorPage;
     task.stripAtMs = wallMs;
     task.wasFailing = isFailing ?? task.wasFailing;
+    if (isFailing === false) this.#options.onPass?.(task.check);
     const hasNewCertificate = task.vote.certificate?.notAfterMs !== before.certificate?.notAfterMs;
     const isPublished = this.#options.isPublished?.(task.check) ?? true;
     if (isPublished && (result.outcome !== before.outcome || hasNewCertificate))

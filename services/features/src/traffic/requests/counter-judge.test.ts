@@ -105,14 +105,16 @@ it('the outage of a quiet site ends with the first good answer after its probe h
 
 it.each([
   [0.5, { requests: 900, failed: 810 }, false],
-  // A balancer sends the visitors elsewhere, and only its health checks remain.
-  [0.5, { requests: 30, failed: 30 }, false],
   [0.5, { failed: 60 }, true],
   [0.5, { failed: 27 }, false],
   [0.2, { failed: 27 }, true],
   [0.2, { requests: 130, failed: 40 }, false],
 ])('with the critical share %s, the counts %o are critical: %s', (criticalShare, counts, isCritical) => {
   expect(learnedSite({}, criticalShare).run(8, counts).alarm).toMatchObject({ isCritical });
+});
+
+it("a balancer's failing health checks stay a warning after the balancer has sent the visitors elsewhere", () => {
+  expect(learnedSite().run(120, { requests: 30, failed: 30 }).alarm).toMatchObject({ isCritical: false });
 });
 
 it('a pause of the visitors does not make an alarm critical', () => {

@@ -294,7 +294,9 @@ export class CounterJudge {
       if (!evidence.isOpen && !isDoubtful(evidence)) this.#steady[sign].learn(Math.max(0, bad - excused));
     }
     const rate = goodAnswersOf(step.counts) / step.seconds;
-    if (!this.#isCritical && this.#goodRates.push(rate) > earlierSteps) this.#goodRates.shift();
+    // If the earlier rates followed a drained host down, its failing health checks would soon pass for its visitors.
+    const hasCollapsed = this.#hasDoubt && step.counts.failed > 0 && rate < (this.#goodRates.at(-1) ?? 0) / 4;
+    if (!this.#isCritical && !hasCollapsed && this.#goodRates.push(rate) > earlierSteps) this.#goodRates.shift();
     if (this.#hasDoubt) return;
     const weight = rate < this.#goodRate / 2 && this.#goodRate > 1 ? rateWeights.afterLoss : rateWeights.usual;
     this.#goodRate += (rate - this.#goodRate) * (++this.#rateCount <= 2 * windowSteps ? 1 / this.#rateCount : weight);

@@ -59,6 +59,8 @@ function grpcOutcome(status: string): Outcome {
 /** Istio writes the status 0 for a visitor who has left, and the status of a gRPC call beside the HTTP status. */
 function istioOutcome({ response_code: status, grpc_response_status: grpcStatus = '' }: Labels): Outcome | null {
   if (status === '0') return 'left';
+  // Istio reads trailers, so its status 2 is the server's answer to an unhandled exception.
+  if (status === '200' && grpcStatus === '2') return 'failed';
   return status === '200' && grpcStatus !== '' ? grpcOutcome(grpcStatus) : httpOutcome(status);
 }
 

@@ -111,6 +111,7 @@ it.each([
   ['traefik', 'protocol="grpc",code="14"', { requests: 1, failed: 1 }],
   ['traefik', 'protocol="grpc",code="0"', { requests: 1, rejected: 0, failed: 0 }],
   ['istio', 'response_code="0"', { left: 1 }],
+  ['istio', 'response_code="200",grpc_response_status="2"', { failed: 1 }],
   ['istio', 'response_code="200",grpc_response_status="13"', { failed: 1 }],
 ] as const)('%s counts an answer with %s as %j', (router, status, counts) => {
   const series = {
