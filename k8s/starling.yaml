@@ -501,6 +501,8 @@ spec:
                   fieldPath: spec.nodeName
             - name: STARLING_CLUSTER
               value: starling
+            - name: STARLING_HELM_RELEASE
+              value: starling/starling
             - name: STARLING_NAME
               value: $(NODE_NAME)
             - name: STARLING_LISTEN

@@ -5,7 +5,10 @@ import { code, page, table } from './markdown.js';
 const sections: Readonly<Record<GapReason['class'], readonly [title: string, introduction: string]>> = {
   fault: ['Faults', 'Such a gap sends one warning if its subject was watched before.'],
   obstacle: ['Obstacles', 'Such a gap is only listed.'],
-  accepted: ['Left out by a setting or by design', 'Such a gap is listed last.'],
+  accepted: [
+    'Left out by a setting or by design',
+    'Such a gap is not counted, and only `starling doctor --all` lists it.',
+  ],
 };
 
 export function gapsPage(): string {

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { type Installation, installations, printedCommands } from '../../ui/src/domain/printed-commands.js';
+import { type Installation, installations, printedCommands } from '@starling/contract';
 import { expectAdditionsIn, printedEdits } from '../support/printed-commands.js';
 
 const root = join(import.meta.dirname, '..', '..');
@@ -10,8 +10,8 @@ const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 
 const runners: Readonly<Record<Installation, readonly string[]>> = {
   host: ['test/processes/package/hosts.test.ts', 'test/processes/integration/policy.test.ts'],
-  compose: ['test/hosts/compose/starling.test.ts'],
-  kubernetes: ['test/hosts/kubernetes/readme.test.ts', 'test/documents/chart/policy.test.ts'],
+  compose: ['test/hosts/compose/starling.test.ts', 'test/hosts/compose/remedies.test.ts'],
+  kubernetes: ['test/hosts/kubernetes/readme.test.ts', 'test/documents/chart/printed-upgrades.test.ts'],
   demo: ['test/processes/integration/local-cluster.test.ts', 'test/documents/printed-commands.test.ts'],
 };
 
@@ -22,7 +22,7 @@ it.each(installations)('each command for the installation %s has a test that run
   expect(calls.filter((call) => !tests.includes(call))).toEqual([]);
 });
 
-it('the web UI has its commands in one table', () => {
+it('the web UI words no command itself', () => {
   const withCommands = readdirSync(join(root, 'ui/src'), { recursive: true, encoding: 'utf8' })
     .filter((file) => /(?<!\.test|\.fixture)\.(?:ts|vue)$/.test(file))
     .filter((file) => {
@@ -30,7 +30,7 @@ it('the web UI has its commands in one table', () => {
       // The notices about a failure are in the first load, and name only `starling status`.
       return /\b(?:starling (?!status\b)[a-z]|docker compose |kubectl )/.test(code);
     });
-  expect(withCommands).toEqual([join('domain', 'printed-commands.ts')]);
+  expect(withCommands).toEqual([]);
 });
 
 it('the lines for the policy file of a demo are a policy', async () => {

@@ -219,18 +219,41 @@ function exitCodesTable(): string {
 }
 
 /** docs/reference/settings.md */
+const commonSettings = [
+  'NOTIFY',
+  'NOTIFY_HEARTBEAT',
+  'NOTIFY_PAGE_URL',
+  'NAME',
+  'LABELS',
+  'LOGS',
+  'DOCKER',
+  'ENTRANCE_PATHS',
+  'TEXTFILES',
+  'SCRAPE',
+  'SCRAPE_SELECT',
+  'EPHEMERAL',
+  'SHUTDOWN_GRACE',
+  'LOG_LEVEL',
+].map((name) => `STARLING_${name}`);
+
 export function settingsPage(): string {
   return page(
     'Settings',
     `Every setting is an environment variable or a flag (\`--log-level debug\`); a flag wins. At start, a program reports all
 errors at once, including unknown names, and logs the settings in effect. Durations are \`500ms\`, \`1s\`, \`15m\` or \`1h30m\`.
 
+## Common settings
+
+The installers set what a node needs. Most people change only these settings of a node.
+
+${settingsTable(commonSettings.flatMap((name) => nodeSettings.filter(({ variable }) => variable === name)))}
+
 ## Node
 
 \`STARLING_TRUST_DIR\` is required. So is \`STARLING_CERTIFICATE_DIR\` with \`STARLING_CERTIFICATES=files\`, and
 \`STARLING_REQUEST_POD\`, \`STARLING_REQUEST_POD_UID\`, \`STARLING_REQUEST_NAMESPACE\` and \`STARLING_REQUEST_ISSUER\` with \`request\`.
 
-${settingsTable(nodeSettings)}
+${settingsTable(nodeSettings.filter(({ variable }) => !commonSettings.includes(variable)))}
 
 ## Gateway
 

@@ -23,7 +23,7 @@ it('certificates that cert-manager does not renew are one incident, before and a
   });
   const { fleet } = cluster;
   const { starling } = new Story(fleet);
-  const { output } = await starling('doctor');
+  const { output } = await starling('doctor', '--all');
   expect(output).toMatch(/access to the web UI on .*: every pod can use it without a token\n +\[open-web-ui\]/);
   expect(output).toMatch(/workloads, sites on .*: chart: node\.consumers=false\n +\[chart-value\]/);
 

@@ -3,16 +3,18 @@
  * that no test of its kind of installation takes from here.
  */
 import { execFileSync } from 'node:child_process';
-import { type EditInstructions, instructionsFor, type PolicyEdit } from '@starling/contract';
-import { readPolicy, ruleSettingsOf } from '@starling/features/policy';
-import { expect } from 'vitest';
 import {
   type CommandInput,
+  type EditInstructions,
   exampleReceiver,
   type Installation,
+  instructionsFor,
+  type PolicyEdit,
   stepsFor,
   type Task,
-} from '../../ui/src/domain/printed-commands.js';
+} from '@starling/contract';
+import { readPolicy, ruleSettingsOf } from '@starling/features/policy';
+import { expect } from 'vitest';
 
 /** Returns the steps of a task, one in each line. `receiver` replaces the example of a receiver. */
 export function printed(
@@ -48,7 +50,7 @@ const edits: { readonly [Action in PolicyEdit['action']]: Extract<PolicyEdit, { 
 const origins = { host: 'operator', compose: 'operator', kubernetes: 'helm', demo: 'file' } as const;
 
 export function printedEdits(installation: Installation): Record<'additions' | 'removals', EditInstructions[]> {
-  const place = { installation, origin: origins[installation] };
+  const place = { installation, origin: origins[installation], helmRelease: 'demo/starling' };
   const all = Object.values(edits).map((edit) => instructionsFor(edit, place, 'mutes'));
   return { additions: all.slice(0, 3), removals: all.slice(3) };
 }
@@ -72,4 +74,9 @@ export async function expectAdditionsIn(text: string): Promise<void> {
 export function argumentsOf(line: string): string[] {
   const script = `starling() { printf '%s\\n' "$@"; }; ${line}`;
   return execFileSync('sh', ['-ec', script], { encoding: 'utf8' }).trimEnd().split('\n');
+}
+
+/** Returns the commands and the lines to paste in the output of `starling doctor`. */
+export function stepsIn(output: string): string[] {
+  return output.match(/(?<=^ {6}).+/gm) ?? [];
 }

@@ -11,10 +11,10 @@ it('the help fits on one screen, and begins with the status', () => {
   expect(lines[3]).toMatch(/^ {2}status /);
 });
 
-it('the help leads with the ten commands of daily use', () => {
+it('the help leads with the commands of daily use', () => {
   const [, daily = ''] = overview.split('\n\n');
   expect(daily.match(/(?<=^ {2})\S+/gm)?.join(' ')).toBe(
-    'status summary incidents checks changes history network ack mark silence',
+    'status summary incidents checks changes history doctor network ack mark silence',
   );
 });
 

@@ -10,6 +10,7 @@ const leadingCommands = [
   'checks',
   'changes',
   'history',
+  'doctor',
   'network',
   'apply',
   'policy',
@@ -45,8 +46,7 @@ export function formatOverview(commands: readonly Command[]): string {
     `${commandName()} help <command>   explains one command`,
     `${commandName()} help all         explains all commands and the exit codes`,
     `${commandName()} demo             runs a network to try on this machine`,
-    '  -V, --version  show the version',
-    '  -h, --help     show this help',
+    '  -V, --version  show the version;  -h, --help  show this help',
   ];
   return `${lines.join('\n')}\n`;
 }

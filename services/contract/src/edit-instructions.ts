@@ -17,36 +17,95 @@ export function isAddition(edit: PolicyEdit): edit is Addition {
   return edit.action === 'mute' || edit.action === 'add-check' || edit.action === 'set-rule';
 }
 
-export function instructionsFor(
+/** What a command depends on. Every field is a field of the answer to `GET /v1/policy`. */
+export type PolicyPlace = Partial<
+  Pick<PolicyResponse, 'origin' | 'installation' | 'helmRelease' | 'text' | 'error' | 'rules'>
+>;
+
+const inCheckout = 'in the checkout from which you installed Starling';
+
+export function instructionsFor(edit: PolicyEdit, place: PolicyPlace, muteSection: string): EditInstructions {
+  const { origin, installation } = place;
+  if (origin === 'helm') return instructionsForHelm(edit, place, muteSection);
+  if (origin === 'file') return editByHand(edit, muteSection, 'the file in STARLING_POLICY');
+  // A demo has no operator key.
+  if (installation === 'demo')
+    return editByHand(edit, muteSection, 'a file, and start the demo again with --policy and that file');
+  return installation === 'compose'
+    ? { lead: 'Run this command on the first host:', text: `docker compose run --rm admin ${argumentsOf(edit)}` }
+    : { lead: 'Run this command where the operator key is:', text: `starling ${argumentsOf(edit)}` };
+}
+
+function instructionsForHelm(
   edit: PolicyEdit,
-  { origin, installation }: Pick<PolicyResponse, 'origin' | 'installation'>,
+  { helmRelease, text, error, rules = [] }: PolicyPlace,
   muteSection: string,
 ): EditInstructions {
-  const hasFile = origin === 'helm' || origin === 'file';
-  // A demo has no operator key.
-  if (!hasFile && installation !== 'demo')
-    return installation === 'compose'
-      ? { lead: 'Run this command on the first host:', text: `docker compose run --rm admin ${argumentsOf(edit)}` }
-      : { lead: 'Run this command where the operator key is:', text: `starling ${argumentsOf(edit)}` };
-  const file = hasFile ? 'the file in STARLING_POLICY' : 'a file, and start the demo again with --policy and that file';
-  const place = origin === 'helm' ? 'your Helm values, and run helm upgrade' : file;
-  if (!isAddition(edit)) {
-    const section = { unmute: muteSection, 'remove-check': 'checks', 'remove-rule': 'rules' }[edit.action];
-    return { lead: `Remove this entry under "${section}" from ${place}:`, text: printable(edit.name) };
+  const { section, name, value } = entryOf(edit, muteSection);
+  const byHand = editByHand(edit, muteSection, 'the Helm value "policy", and run helm upgrade with all your values');
+  if (error || helmRelease === undefined) return byHand;
+  // Helm merges an entry into an object, but would replace a whole text. The chart lets only an object end with a brace.
+  if (text?.endsWith('}') === false) {
+    const upgrade = helmUpgrade(helmRelease, '--set-file', 'policy=policy.yaml');
+    return editByHand(edit, muteSection, `your policy.yaml, and run "${upgrade}" ${inCheckout}`);
   }
-  const lines = linesOfEdit(edit, muteSection);
-  const text = (origin === 'helm' ? ['policy:', ...lines.map((line) => `  ${line}`)] : lines).join('\n');
-  return { lead: `${edit.action === 'set-rule' ? 'Merge these lines into' : 'Add these lines to'} ${place}:`, text };
+  return replacesFilter(edit, rules) ? byHand : helmStep(helmRelease, 'policy', { [section]: { [name]: value } });
+}
+
+/** Helm would merge the new labels of a rule with its old labels. */
+function replacesFilter(edit: PolicyEdit, rules: NonNullable<PolicyPlace['rules']>): boolean {
+  if (edit.action !== 'set-rule' || (edit.fields.where ?? edit.fields.on) === undefined) return false;
+  return rules.some(({ name, scope }) => name === edit.name && Boolean(scope));
+}
+
+/**
+ * Returns the step that sets one value of the chart, and keeps all other values.
+ * @param helmRelease `namespace/name`; undefined if the chart is a part of another chart, which the command would replace
+ */
+export function helmStep(helmRelease: string | undefined, path: string, value: unknown): EditInstructions {
+  const json = JSON.stringify(value);
+  return helmRelease === undefined
+    ? { lead: `Set the Helm value ${path} to this, and run helm upgrade with all your values:`, text: printable(json) }
+    : { lead: `Run this ${inCheckout}:`, text: helmUpgrade(helmRelease, '--set-json', `${path}=${json}`) };
+}
+
+function helmUpgrade(helmRelease: string, ...flags: readonly string[]): string {
+  // The answering node has chosen these names, and Helm would take a name that begins with a hyphen for a flag.
+  const [, namespace = 'NAMESPACE', name = 'RELEASE'] = /^(\w[\w-]*)\/(\w[\w.-]*)$/.exec(helmRelease) ?? [];
+  return `helm upgrade ${name} charts/starling --namespace ${namespace} --reset-then-reuse-values ${shellLine(flags)}`;
+}
+
+function editByHand(edit: PolicyEdit, muteSection: string, file: string): EditInstructions {
+  const { section, name } = entryOf(edit, muteSection);
+  if (!isAddition(edit)) return { lead: `Remove this entry under "${section}" from ${file}:`, text: printable(name) };
+  const lead = `${edit.action === 'set-rule' ? 'Merge these lines into' : 'Add these lines to'} ${file}:`;
+  return { lead, text: linesOfEdit(edit, muteSection).join('\n') };
+}
+
+/** Returns the entry of the policy that an edit changes. The value of a removed entry is null. */
+function entryOf(
+  edit: PolicyEdit,
+  muteSection: string,
+): { section: string; name: string; value: string | object | null } {
+  if (edit.action === 'mute') return { section: muteSection, name: edit.mute.name, value: policyFieldsOf(edit.mute) };
+  const { name } = edit;
+  if (edit.action === 'set-rule') return { section: 'rules', name, value: edit.fields };
+  if (edit.action === 'add-check') return { section: 'checks', name, value: edit.fields ?? edit.url };
+  const section = { unmute: muteSection, 'remove-check': 'checks', 'remove-rule': 'rules' }[edit.action];
+  return { section, name, value: null };
 }
 
 /** Returns the YAML that an edit adds to the policy. */
 export function linesOfEdit(edit: Addition, muteSection: string): string[] {
-  const yamlOf = (value: unknown): string => printable(JSON.stringify(value));
-  const linesOf = (fields: object): string[] =>
-    Object.entries(fields).map(([name, value]) => `    ${name}: ${yamlOf(value)}`);
-  if (edit.action === 'add-check') return ['checks:', `  ${printable(edit.name)}: ${yamlOf(edit.url)}`];
-  if (edit.action === 'set-rule') return ['rules:', `  ${printable(edit.name)}:`, ...linesOf(edit.fields)];
-  return [`${muteSection}:`, `  ${edit.mute.name}:`, ...linesOf(policyFieldsOf(edit.mute))];
+  const { section, name, value } = entryOf(edit, muteSection);
+  const lines =
+    typeof value === 'string'
+      ? [`  ${name}: ${JSON.stringify(value)}`]
+      : [
+          `  ${name}:`,
+          ...Object.entries(value ?? {}).map(([field, given]) => `    ${field}: ${JSON.stringify(given)}`),
+        ];
+  return [`${section}:`, ...lines.map(printable)];
 }
 
 function flagsOf({ where = {}, on = {}, optional, ...fields }: RuleFields): string[] {

@@ -15,11 +15,13 @@ export interface GapReason {
   readonly text: string;
   /** What closes the gap, in full sentences. Backticks mark code. */
   readonly remedy: string;
+  /** True if a check of the site closes the gap. */
+  readonly isClosedByCheck?: true;
 }
 
 export type GapReasonName = keyof typeof table;
 
-const addCheck = 'Add a check with `starling check add`.';
+const addCheck = 'Add a check of the site.';
 const choosePath =
   'Name a path of the site in the annotation or label `starling.entrance`, or on a host in `STARLING_ENTRANCE_PATHS`.';
 
@@ -39,8 +41,13 @@ const table = {
     text: 'a source is not available',
     remedy: 'Remove the named obstacle on the machine. The node tries again by itself.',
   },
+  'in-container': {
+    class: 'accepted',
+    text: 'the node runs in a container',
+    remedy: 'To watch this too, install Starling on the host itself (docs/start/hosts.md).',
+  },
   limit: {
-    class: 'obstacle',
+    class: 'accepted',
     text: 'a limit is reached',
     remedy: 'Add checks or rules for what matters most. docs/operate/limits.md lists the limits.',
   },
@@ -79,7 +86,7 @@ const table = {
     class: 'obstacle',
     text: 'it counts its requests only in its access log',
     remedy:
-      'Set `STARLING_LOGS=true`, and give the node the group `adm`. `starling invite NAME --ssh USER@HOST --logs` does both. Messages then also quote error lines (docs/investigate/incidents.md).',
+      'Set `STARLING_LOGS=true`, and let the node read the log. Messages then also quote error lines (docs/investigate/incidents.md).',
   },
   'no-access-log': {
     class: 'obstacle',
@@ -103,7 +110,7 @@ const table = {
     class: 'obstacle',
     text: 'its metrics are off',
     remedy:
-      'Add a block `metrics` with the line `per_host` to the global options of the Caddyfile; before Caddy 2.9, a block `servers` with the line `metrics`. In a container, or with `admin off`, also add a site `:9180` with the line `metrics`, and keep that port closed to strangers.',
+      'Switch on the global option `metrics` with `per_host`, and reload Caddy. Before Caddy 2.9, use a block `servers` with the line `metrics`.',
   },
   'haproxy-metrics': {
     class: 'obstacle',
@@ -137,7 +144,7 @@ const table = {
   'no-receiver': {
     class: 'obstacle',
     text: 'no machine sends notifications',
-    remedy: 'Add a receiver, as docs/alert/notifications.md describes, and try it with `starling notify test`.',
+    remedy: 'Add a receiver, as docs/alert/notifications.md describes.',
   },
   'senders-unheard': {
     class: 'obstacle',
@@ -211,9 +218,10 @@ const table = {
   },
   'no-known-page': {
     class: 'obstacle',
+    isClosedByCheck: true,
     text: 'the probe gets only a redirect, a login or a status 4xx',
     remedy:
-      'Choose a page that needs what visitors need, and that is safe to request every minute (docs/detect/entrances.md). A site that is meant only to redirect needs no change.',
+      'Choose a page that needs what visitors need, and that is safe to request every minute (docs/detect/entrances.md). If the site is meant only to redirect, add a check.',
   },
 
   'site-other': {
@@ -226,7 +234,12 @@ const table = {
     text: 'it has not given a good answer yet',
     remedy: 'Repair or remove the site.',
   },
-  'site-limit': { class: 'fault', text: 'it is beyond a limit (docs/operate/limits.md)', remedy: addCheck },
+  'site-limit': {
+    class: 'fault',
+    isClosedByCheck: true,
+    text: 'it is beyond a limit (docs/operate/limits.md)',
+    remedy: addCheck,
+  },
   'site-switched-off': {
     class: 'accepted',
     text: 'starling.entrance is off',
@@ -249,12 +262,14 @@ const table = {
   },
   'site-conditions': {
     class: 'fault',
+    isClosedByCheck: true,
     text: 'its rule is not understood, or needs more than a plain GET; add a check',
     remedy: addCheck,
   },
   'site-shadowed': { class: 'obstacle', text: 'another rule gets the requests for its path', remedy: choosePath },
   'site-bad-name': {
     class: 'obstacle',
+    isClosedByCheck: true,
     text: 'its host name is a pattern or a variable; add a check',
     remedy: addCheck,
   },
@@ -266,7 +281,7 @@ const table = {
   'site-sleeping': {
     class: 'accepted',
     text: 'a request would wake its backend',
-    remedy: 'If the backend may stay awake, add a check with `starling check add`.',
+    remedy: 'If the backend may stay awake, add a check.',
   },
   'site-scaled-to-zero': {
     class: 'accepted',
@@ -275,37 +290,44 @@ const table = {
   },
   'site-outside': {
     class: 'fault',
+    isClosedByCheck: true,
     text: 'its backend is no Service that selects pods; add a check',
     remedy: addCheck,
   },
   'site-foreign-service': {
     class: 'fault',
+    isClosedByCheck: true,
     text: 'its Service is in another namespace, and the request cannot go through a controller',
     remedy: addCheck,
   },
   'site-router-unknown': {
     class: 'obstacle',
+    isClosedByCheck: true,
     text: 'no Service of it is known, so the requests skip it',
-    remedy: 'Add a check of the public address of one of its sites with `starling check add`.',
+    remedy: 'Add a check of the public address of one of its sites.',
   },
   'site-router-shared': {
     class: 'obstacle',
+    isClosedByCheck: true,
     text: 'another namespace claims the host and path too, so the requests skip the router',
-    remedy: "Add a check of the site's public address with `starling check add`, or narrow the other namespace's rule.",
+    remedy: "Add a check of the site's public address, or narrow the other namespace's rule.",
   },
   'site-unread-kind': {
     class: 'obstacle',
+    isClosedByCheck: true,
     text: 'Starling does not read this kind of route',
-    remedy: 'Add a check for each such site with `starling check add`.',
+    remedy: 'Add a check for each such site.',
   },
   'site-access-rule': {
     class: 'fault',
+    isClosedByCheck: true,
     text: "an access rule refuses the machine's own address",
     remedy:
       "Allow that address, or add a check of the site's public address. `STARLING_ENTRANCE_PATHS=NAME=off` leaves the site out.",
   },
   'site-local-site': {
     class: 'fault',
+    isClosedByCheck: true,
     text: 'only the machine itself may call it, so a request could start a job',
     remedy:
       'If a request does no harm, add a check with `each`. `STARLING_ENTRANCE_PATHS=NAME=off` leaves the site out.',
@@ -323,7 +345,7 @@ const table = {
   'site-behind-router': {
     class: 'accepted',
     text: 'visitors reach it through another site of this machine, which is requested instead',
-    remedy: 'If visitors also use this port, add a check with `starling check add`.',
+    remedy: 'If visitors also use this port, add a check.',
   },
   'site-left-out': {
     class: 'accepted',
@@ -363,10 +385,11 @@ const table = {
   'site-default-site': {
     class: 'accepted',
     text: 'it is the default site, and visitors ask for the names of the other sites',
-    remedy: 'If visitors use the default site, add a check with `starling check add`.',
+    remedy: 'If visitors use the default site, add a check.',
   },
   'site-unreadable': {
     class: 'fault',
+    isClosedByCheck: true,
     text: 'a part of the configuration is closed to Starling, or is not understood',
     remedy: "Test the server's configuration, and let the node's user read its files. Otherwise add checks.",
   },

@@ -53,10 +53,9 @@ it('the instructions keep a foreign name as text, in a shell and in Helm values'
     `starling mute --rule 'filesystem-full:/it'\\''s $(id)' --machine db-1`,
   );
   expect(instructionsFor({ action: 'mute', mute }, { origin: 'helm' }, 'mutes').text.split('\n')).toEqual([
-    'policy:',
-    '  mutes:',
-    '    filesystem-full-it-s-id-db-1-2:',
-    `      rule: "filesystem-full:/it's $(id)"`,
-    '      machine: "db-1"',
+    'mutes:',
+    '  filesystem-full-it-s-id-db-1-2:',
+    `    rule: "filesystem-full:/it's $(id)"`,
+    '    machine: "db-1"',
   ]);
 });

@@ -45,7 +45,8 @@ export type RuleFields = Readonly<FromSchema<typeof ruleFieldsSchema>>;
 export type PolicyEdit =
   | { readonly action: 'mute'; readonly mute: Mute }
   | { readonly action: 'unmute'; readonly name: string }
-  | { readonly action: 'add-check'; readonly name: string; readonly url: string }
+  /** `fields` has all fields of the check for printed instructions. The policy editor takes only the URL. */
+  | { readonly action: 'add-check'; readonly name: string; readonly url: string; readonly fields?: object }
   | { readonly action: 'remove-check'; readonly name: string }
   /** Adds an entry to the section `rules`, or replaces these fields of its entry. */
   | { readonly action: 'set-rule'; readonly name: string; readonly fields: RuleFields }

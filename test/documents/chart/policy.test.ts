@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { validPolicy } from '../../../services/features/src/core/policy/policy.fixture.js';
 import { readSinks } from '../../../services/features/src/alerting/notifications/addresses.js';
 import { placeOf } from '../../../services/gateway/src/place.js';
-import { expectAdditionsIn, printed, printedEdits } from '../../support/printed-commands.js';
+import { printed } from '../../support/printed-commands.js';
 import { environmentOf, helmSkipReason, objects, podSpecs, root, template, valueAt } from './helm.js';
 
 const text = `# Ours.
@@ -59,18 +59,6 @@ describe.skipIf(helmSkipReason !== '')(`the chart${helmSkipReason}`, () => {
     expect(await meaningOf(policyIn(asValues(policy)))).toEqual(await meaningOf(policy));
   });
 
-  it('takes the values that the web UI prints', async () => {
-    const receiver = 'ntfy:https://ntfy.example/ours';
-    const values = printedEdits('kubernetes').additions.map(({ text }) => text);
-    const args = [...values, printed('kubernetes', 'changeReceivers', { receiver })].flatMap((lines) => [
-      '--values',
-      fileWith(lines),
-    ]);
-    await expectAdditionsIn(policyIn(args));
-    const secret = objects(args).find(({ metadata }) => metadata.name === 'starling-notify');
-    expect(valueAt(secret, 'stringData.addresses')).toBe(receiver);
-  });
-
   it('lets the web UI print the names of a release that is not called starling', () => {
     const all = objects(['--set', 'fullnameOverride=watch-ui,namespaceOverride=ops']);
     const hosts = environmentOf(podSpecs(all).get('Deployment watch-ui-ui'))['STARLING_GATEWAY_ALLOWED_HOSTS'];
@@ -102,6 +90,10 @@ describe.skipIf(helmSkipReason !== '')(`the chart${helmSkipReason}`, () => {
 
   it('keeps the comments of a policy that is given as a text', () => {
     expect(policyIn(['--set-file', `policy=${fileWith(text)}`])).toBe(text);
+  });
+
+  it('lets only a policy that is given as an object end with a brace', () => {
+    expect([policyIn(['--set-file', `policy=${fileWith('{}')}`]), policyIn([])]).toEqual(['{}\n', '{}']);
   });
 
   it('changes no pod for a policy, not even for the first one', async () => {

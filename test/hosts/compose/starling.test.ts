@@ -90,10 +90,7 @@ it('the commands of the web UI and of the manual work on the first host and on a
   await expect.poll(() => outputOf(second, statusLine), poll).toMatch(/"alive": ?2\b/);
   expect(await outputOf(second, 'docker compose exec ui starling status')).toContain('exec node starling status');
 
-  // The test hosts have no SSH server, so the loop reaches the local engine under each name.
-  const locally = 'docker() { echo "to $DOCKER_HOST"; env -u DOCKER_HOST docker "$@"; }';
-  const loop = printed('compose', 'changeReceivers', { senders: ['nas', 'pi'] });
-  expect(await second.run(`${locally}; ${loop}`)).toMatch(/to ssh:\/\/nas[^]*to ssh:\/\/pi/);
+  await second.run(printed('compose', 'changeReceivers'));
   await expect.poll(() => outputOf(second, printed('compose', 'testReceivers')), poll).toMatch(/ntfy .*ECONNREFUSED/);
 });
 

@@ -67,7 +67,7 @@ describe.skipIf(!['nginx', 'dnsmasq', 'mkfs.xfs'].every(isInstalled))('expectati
       (await fleet.get<ExpectationsResponse>('/v1/expectations'))?.nodes.length;
     await expect.poll(listed, { timeout: deadlineMs, interval: 500 }).toBe(4);
     expect((await fleet.starling('status')).output).toMatch(
-      /^All 4 machines report\.\nWatched: .* 5 ports, \d+ mounts, DNS on 1 machine\. Not/,
+      /^All 4 machines report\.\nWatched: .* 5 ports, \d+ mounts, DNS on 1 machine\. /,
     );
     const device = (await frozen.namespace.run('findmnt --noheadings --output SOURCE /srv/data')).trim();
     // The resolver of host-4 keeps its ports, so that only its answers are missing.

@@ -44,6 +44,12 @@ it('`verify` uses the roots of the local cluster, or those of a given gateway wi
   });
 });
 
+it('`doctor` finds no gap in a healthy demo, and lists the limits by design only on request', async () => {
+  const [plain, all] = await Promise.all([cluster.command('doctor'), cluster.command('doctor', '--all')]);
+  expect(plain).toMatchObject({ code: 0, stdout: expect.stringMatching(/\nEverything is watched\. --all .*\n$/) });
+  expect(all.stdout).toContain('STARLING_PROBES=false');
+});
+
 it('`notify test` says why a message did not arrive, without the secret part of the address', async () => {
   expect(await cluster.command(...argumentsOf(printed('demo', 'testReceivers')))).toMatchObject({
     code: 1,

@@ -139,6 +139,8 @@ describe.skipIf(!canRun)('Hosts under systemd', () => {
   it('take the commands that the web UI prints', async () => {
     expect(await machines.run('laptop', printed('host', 'signIn'))).toContain('#sign-in=');
     expect(await machines.run('web-1', printed('host', 'showToken'))).toMatch(/^\S{16,}\s*$/);
+    await machines.run('laptop', printed('host', 'readLogs', { name: 'web-3' }));
+    expect(await machines.run('web-3', 'grep -rh ^STARLING_LOGS /etc/starling')).toContain('true');
     expect(await machines.run('laptop', printed('host', 'changeReceivers'))).toMatch(/Changed: .*web-1/);
     await untilAlive('web-1', hosts);
     // Nothing listens at the address of the receiver.

@@ -89,10 +89,8 @@ describe.skipIf(browserSkipReason !== '')(`A person${browserSkipReason}`, () => 
   it('reads the scope and the ports, and retires a port with one click', async () => {
     await expect.poll(() => node.get('/v1/scope'), { timeout: deadlineMs }).toMatchObject({ ports: 2 });
     const { page } = await openSignedIn('?view=table');
-    await page.getByText('What is watched, and what is not').click();
-    expect(await page.getByTestId('scope').innerText()).toMatch(
-      /^Watched: .*2 ports\. .* No machine sends notifications\.$/,
-    );
+    await page.getByRole('button', { name: 'Limits' }).click();
+    expect(await page.getByTestId('scope').innerText()).toMatch(/^Watched: .*2 ports$/);
     await page.getByTestId('node-row').getByText('ports 80, 443').click();
     await page.getByText('Ports, mounts and other details').click();
     await page.getByRole('button', { name: 'Retire port 443' }).click();
@@ -101,7 +99,7 @@ describe.skipIf(browserSkipReason !== '')(`A person${browserSkipReason}`, () => 
     expect(await node.get('/v1/scope')).toMatchObject({ ports: 1 });
 
     const { page: overview } = await openSignedIn('');
-    await overview.getByTestId('gaps').getByRole('button').click();
+    await overview.getByTestId('gaps').getByRole('button', { name: 'gap' }).click();
     await overview.getByTestId('gaps').getByText('no machine sends notifications').waitFor();
     expect(await overview.getByTestId('gaps').innerText()).toMatch(/Needs attention: messages.*Add a receiver/s);
   });

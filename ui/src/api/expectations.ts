@@ -1,16 +1,14 @@
 /** Requests about expectations. Only the types of the routes are imported, so that their schemas stay out of the page. */
-import type { apiRoutes, CoverageResponse, ExpectationsResponse, ScopeResponse } from '@starling/contract';
+import type { apiRoutes, CoverageResponse, ExpectationsResponse } from '@starling/contract';
 import { request, urlOf } from './rest.js';
 
 type Routes = typeof apiRoutes;
 
 const listPath: Routes['listExpectations']['path'] = '/v1/expectations';
 const retirePath: Routes['retireExpectation']['path'] = '/v1/expectations/retire';
-const scopePath: Routes['getScope']['path'] = '/v1/scope';
 const coveragePath: Routes['getCoverage']['path'] = '/v1/coverage';
 
 export const fetchCoverage = (from: string | null): Promise<CoverageResponse> => request(urlOf(coveragePath, from));
-export const fetchScope = (from: string | null): Promise<ScopeResponse> => request(urlOf(scopePath, from));
 /** @param node null for all nodes */
 export const fetchExpectations = (node: string | null, from: string | null): Promise<ExpectationsResponse> =>
   request(urlOf(listPath, from, node === null ? {} : { node }));

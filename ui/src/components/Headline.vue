@@ -8,7 +8,6 @@ import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
 import { sampledOn } from '../stores/steady.js';
 import Hint from './Hint.vue';
-import ScopeLine from './ScopeLine.vue';
 
 /** `workloadCount`: the number of workloads in the chosen namespace; null while that number is unknown. */
 const props = defineProps<{ workloadCount: number | null }>();
@@ -66,7 +65,6 @@ const age = sampledOn([network.nowMs, () => page.pastMs], () => {
       @click.exact.prevent="page.showNamespace(null)"
       >Show all namespaces{{ elsewhere }}</a
     >
-    <ScopeLine v-if="isWell && page.pastMs === null" />
     <Hint />
   </div>
 </template>

@@ -6,6 +6,7 @@ import {
   muteSectionFor,
   paths,
   type PolicyEdit,
+  type PolicyPlace,
   type PolicyResponse,
   type Session,
 } from '@starling/contract';
@@ -29,6 +30,7 @@ export interface PolicyEditing {
   readonly canEdit: ComputedRef<boolean>;
   /** `host`, `compose`, `kubernetes` or `demo`; null until the node has answered. */
   readonly installation: ComputedRef<string | null>;
+  readonly place: ComputedRef<PolicyPlace>;
   readonly release: ComputedRef<Session['release']>;
   readonly muteSection: ComputedRef<string>;
   readonly error: Readonly<Ref<string | null>>;
@@ -59,8 +61,14 @@ export function usePolicyEditing(): PolicyEditing {
     const policy = answer.value?.policy;
     return policy === undefined ? null : (policy.installation ?? (policy.origin === 'helm' ? 'kubernetes' : 'host'));
   });
+  const place = computed((): PolicyPlace => {
+    const policy = answer.value?.policy ?? {};
+    const origin = policy.origin ?? (policy.source === 'file' ? 'file' : 'operator');
+    return { ...policy, origin, installation: installation.value ?? '' };
+  });
   return {
     installation,
+    place,
     release: computed(() => answer.value?.session.release),
     mutes: computed(() => answer.value?.policy.mutes),
     rules: computed(() => answer.value?.policy.rules),
@@ -68,14 +76,7 @@ export function usePolicyEditing(): PolicyEditing {
     canEdit: computed(() => answer.value?.session.canEditPolicy === true),
     muteSection,
     error,
-    instructionsOf: (edit) => {
-      const { origin, source } = answer.value?.policy ?? {};
-      const place = {
-        origin: origin ?? (source === 'file' ? 'file' : 'operator'),
-        installation: installation.value ?? '',
-      };
-      return instructionsFor(edit, place, muteSection.value);
-    },
+    instructionsOf: (edit) => instructionsFor(edit, place.value, muteSection.value),
     send: async (edit) => {
       await request(urlOf(paths.policyEdits, page.from, { edit: JSON.stringify(edit) }), 'POST');
       editCount.value += 1;

@@ -151,6 +151,11 @@ user's terms excludes them too.
   valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
 - name: STARLING_CLUSTER
   value: {{ .Values.networkName | quote }}
+{{- /* A printed `helm upgrade` with this chart would replace a parent chart. */}}
+{{- if .Chart.IsRoot }}
+- name: STARLING_HELM_RELEASE
+  value: {{ printf "%s/%s" .Release.Namespace .Release.Name | quote }}
+{{- end }}
 - name: STARLING_NAME
   value: $({{ eq .Values.node.kind "DaemonSet" | ternary "NODE_NAME" "POD_NAME" }})
 - name: STARLING_LISTEN

@@ -23,7 +23,12 @@ const add = defineCommand({
   },
   async run({ name: checkName, target, contains, every, machine, ...flags }): Promise<number> {
     const fields = { url: target, ...(contains && { contains }), ...(every && { every }), ...(machine && { machine }) };
-    return editPolicy(await ApiClient.openAsOperator(flags), flags, (policy) => addCheck(policy, checkName, fields));
+    return editPolicy(await ApiClient.openAsOperator(flags), flags, (policy) => addCheck(policy, checkName, fields), {
+      action: 'add-check',
+      name: checkName,
+      url: target,
+      fields,
+    });
   },
 });
 
@@ -34,7 +39,10 @@ const remove = defineCommand({
   arguments: { name },
   flags: editFlags,
   run: async ({ name: checkName, ...flags }): Promise<number> =>
-    editPolicy(await ApiClient.openAsOperator(flags), flags, (policy) => removeCheck(policy, checkName)),
+    editPolicy(await ApiClient.openAsOperator(flags), flags, (policy) => removeCheck(policy, checkName), {
+      action: 'remove-check',
+      name: checkName,
+    }),
 });
 
 export const check = defineCommand({

@@ -1,5 +1,17 @@
 /** `starling doctor`: what is watched, what is not, and whether messages get out. */
-import { type CoverageResponse, type GapInfo, groupBy, placeOfGap, printable } from '@starling/contract';
+import {
+  countGaps,
+  type CoverageResponse,
+  describeGapCount,
+  type EditInstructions,
+  type PolicyPlace,
+  stepOfCheck,
+  stepsOfGap,
+  type GapInfo,
+  groupBy,
+  placeOfGap,
+  printable,
+} from '@starling/contract';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
 import { queryFlags } from '../gateway-client.js';
@@ -12,22 +24,25 @@ const headings: ReadonlyMap<string, string> = new Map([
   ['accepted', 'Left out by a setting or by design'],
 ]);
 
+const maxAdvisedChecks = 5;
+
 export const doctor = defineCommand({
   name: 'doctor',
-  group: 'Messages',
-  summary: 'show what is watched, what is not, and whether messages get out',
+  group: 'Every day',
+  summary: 'show what is not watched, and whether messages get out',
   details:
     'The exit code is 3 if something was watched and no longer is, or if messages do not get out. What was never watched is only listed.',
-  examples: ['doctor', 'doctor --json', 'doctor --ignore no-receiver'],
+  examples: ['doctor', 'doctor --all', 'doctor --ignore no-receiver'],
   flags: {
     ...queryFlags,
     ...jsonFlag,
+    all: { help: 'also list what is left out by a setting or by design, and all advice' },
     ignore: { value: 'reasons', help: 'reasons that do not count for the exit code, separated by commas' },
   },
-  async run({ json, ignore, ...target }): Promise<number> {
+  async run({ json, all, ignore, ...target }): Promise<number> {
     const api = await ApiClient.open(target);
     const answer = await api.ask('getCoverage');
-    printResult(json, answer, formatCoverage(answer));
+    printResult(json, answer, json ? '' : formatCoverage(answer, await api.ask('getPolicy'), all));
     const ignored = (ignore ?? '').split(',').map((reason) => reason.trim());
     const isFailing = answer.gaps.some(({ state, reason }) => state === 'failing' && !ignored.includes(reason));
     return isFailing ? commandExitCodes.unhealthy : commandExitCodes.done;
@@ -35,22 +50,50 @@ export const doctor = defineCommand({
 });
 
 /** The gaps that have one reason share their remedy. */
-export function formatCoverage({ asOf, watched, messages, gaps, omitted }: CoverageResponse): string {
+function formatCoverage(coverage: CoverageResponse, place: PolicyPlace, showsAll: boolean): string {
+  const { asOf, watched, messages, gaps, omitted } = coverage;
   const describe = (gap: GapInfo): string =>
     `  ${gap.subject}${placeOfGap(gap)}${gap.since === null ? '' : `, since ${timeOf(gap.since, asOf.time)}`}: ${gap.text}`;
-  const sections = [...groupBy(gaps, ({ state }) => state)].flatMap(([state, ofState]) => [
+  const shown = gaps.filter(({ state }) => showsAll || state !== 'accepted');
+  const sections = [...groupBy(shown, ({ state }) => state)].flatMap(([state, ofState]) => [
     '',
     headings.get(state) ?? state,
     ...[...groupBy(ofState, ({ reason }) => reason)].flatMap(([reason, alike]) => [
       ...alike.map(describe),
       `    [${reason}] ${alike[0].remedy}`,
+      ...linesOfSteps(alike.flatMap((gap) => stepsOfGap(gap, place))),
     ]),
   ]);
+  const hint = shown.length < gaps.length ? ' --all lists what a setting or the design leaves out.' : '';
   const lines = [
     `Watched: ${watched.join(', ')}`,
     `Messages: ${messages.text}`,
+    `${describeGapCount(countGaps(coverage))}.${hint}`,
     ...sections,
     ...(omitted === 0 ? [] : [`  ... and ${omitted} more`]),
+    ...linesOfAdvice(coverage, place, showsAll),
   ];
   return lines.map((line) => `${printable(line)}\n`).join('');
+}
+
+function linesOfAdvice({ uncheckedSites = [] }: CoverageResponse, place: PolicyPlace, showsAll: boolean): string[] {
+  const shown = showsAll ? uncheckedSites : uncheckedSites.slice(0, maxAdvisedChecks);
+  if (shown.length === 0) return [];
+  return [
+    '',
+    'Advice',
+    '  Starling requests each site at its router. A check of the public name also finds faults of DNS, a CDN or a firewall.',
+    ...linesOfSteps(shown.map((check) => stepOfCheck(check, place))),
+    ...(shown.length < uncheckedSites.length
+      ? [`  ... and ${uncheckedSites.length - shown.length} more with --all`]
+      : []),
+  ];
+}
+
+/** Steps with one lead stand together, and no step stands twice. */
+function linesOfSteps(steps: readonly EditInstructions[]): string[] {
+  return [...groupBy(steps, ({ lead }) => lead)].flatMap(([lead, alike]) => [
+    `    ${lead}`,
+    ...[...new Set(alike.map(({ text }) => text))].flatMap((text) => text.split('\n').map((line) => `      ${line}`)),
+  ]);
 }

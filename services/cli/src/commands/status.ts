@@ -3,6 +3,8 @@ import {
   compareNames,
   describeAcknowledgement,
   describeAffected,
+  countGaps,
+  describeGapCount,
   describeOpening,
   describeQuietReason,
   describeSilence,
@@ -44,11 +46,9 @@ import { findTeam, type Team, teamFlags } from '../team-filter.js';
 import { coloured, printResult, timeOf } from '../terminal.js';
 import { commandExitCodes, UsageError } from '../usage.js';
 import { printStatusOfOne } from '../status-of-one.js';
-import { formatUnwatched } from './checks.js';
 
 /** Rows of the table without `--all`. */
 const maxRows = 30;
-const maxUnwatchedSites = 3;
 const maxLinesOfCause = 5;
 const indent = ' '.repeat(12);
 
@@ -94,10 +94,7 @@ export const status = defineCommand({
       const peers = await api.ask('listPeers');
       const rows = all ? answer.nodes.length : maxRows;
       const scope = hasOnlyNotes ? await fetchScope(api) : null;
-      const unwatched = hasOnlyNotes ? await fetchUnwatched(api) : '';
-      process.stdout.write(
-        `${formatStatus(answer, findings, rows, disagreement, scope)}${formatTcpPeers(peers)}${unwatched}`,
-      );
+      process.stdout.write(`${formatStatus(answer, findings, rows, disagreement, scope)}${formatTcpPeers(peers)}`);
     }
     return hasOnlyNotes ? commandExitCodes.done : commandExitCodes.unhealthy;
   },
@@ -118,18 +115,11 @@ async function fetchDisagreement(gateway: string, { counts }: NodesResponse): Pr
 
 /** Returns the line that says what a green answer covers, or null if the node is too old to tell. */
 async function fetchScope(api: ApiClient): Promise<string | null> {
-  return api.ask('getScope').then(
-    ({ text }) => text,
-    () => null,
-  );
-}
-
-/** Returns the table of the first sites that are not watched. A node of an earlier release lists none. */
-async function fetchUnwatched(api: ApiClient): Promise<string> {
-  return api.ask('listChecks').then(
-    (answer) => formatUnwatched(answer, maxUnwatchedSites),
-    () => '',
-  );
+  const coverage = await api.ask('getCoverage').catch(() => null);
+  if (coverage === null) return null;
+  const count = countGaps(coverage);
+  const notice = coverage.messages.senders === 0 ? ' No machine sends notifications.' : '';
+  return `Watched: ${coverage.watched.join(', ')}. ${count === 0 ? '' : '"starling doctor" lists '}${describeGapCount(count)}.${notice}`;
 }
 
 /** Says on stderr whose view it is while the designated node does not answer. */

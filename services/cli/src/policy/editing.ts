@@ -1,6 +1,6 @@
 /** Edits the policy in force or a policy file, and applies the result. The commands `check`, `mute` and `rules` share this. */
 import { accessSync, constants } from 'node:fs';
-import { type PolicyResponse, printable } from '@starling/contract';
+import { instructionsFor, type PolicyEdit, type PolicyResponse, printable } from '@starling/contract';
 import {
   additionsAfterEdit,
   type Item,
@@ -31,13 +31,19 @@ export const editFlags = {
 
 export type EditFlags = Values<Record<never, never>, typeof editFlags>;
 
-/** Returns the exit code. @throws CommandError */
+/**
+ * Returns the exit code.
+ * @param printedEdit the same edit as `edit`, which is printed as a command if Helm owns the policy
+ * @throws CommandError
+ */
 export async function editPolicy(
   api: ApiClient,
   { file, ...flags }: EditFlags,
   edit: (policy: Policy) => Promise<Result<Policy>>,
+  printedEdit?: PolicyEdit,
 ): Promise<number> {
   const before = await api.ask('getPolicy');
+  if (file === undefined) await refuseEditOfHelm(before, edit, printedEdit);
   if (before.source === 'file') {
     const nodesFile = file ?? (await demoPolicyFile(api, before));
     if (nodesFile === null) throw policyFileError(before);
@@ -58,6 +64,20 @@ export async function editPolicy(
   const exitCode = await applyPolicy(planned, api, before, flags);
   if (file !== undefined && !flags['dry-run']) savePolicyFile(file, edited.value);
   return exitCode;
+}
+
+/** @throws CommandError with the command that makes the edit, or with the reason why the nodes would reject the edit */
+async function refuseEditOfHelm(
+  before: PolicyResponse,
+  edit: (policy: Policy) => Promise<Result<Policy>>,
+  printedEdit: PolicyEdit | undefined,
+): Promise<void> {
+  if (before.origin !== 'helm' || printedEdit === undefined) return;
+  const original = await readPolicy(before.text ?? '{}');
+  const edited = original.ok ? await edit(original.value) : original;
+  if (!edited.ok) throw new CommandError(`Nothing was changed: ${printable(edited.reason)}.`);
+  const { lead, text } = instructionsFor(printedEdit, before, 'mutes');
+  throw new CommandError(`This command cannot change the policy from here. ${lead}\n\n${text}`);
 }
 
 /** Returns the policy file of the demo in this folder, if that demo has given the answer. */

@@ -56,7 +56,11 @@ export const setRuleCommand = defineCommand({
     }).filter(([, value]) => value !== undefined);
     if (given.length === 0) throw new UsageError('set needs a field of the rule, such as --above.');
     const fields = Object.fromEntries(given) as RuleFields;
-    return editPolicy(await ApiClient.openAsOperator(flags), flags, (policy) => setRule(policy, ruleName, fields));
+    return editPolicy(await ApiClient.openAsOperator(flags), flags, (policy) => setRule(policy, ruleName, fields), {
+      action: 'set-rule',
+      name: ruleName,
+      fields,
+    });
   },
 });
 
@@ -67,7 +71,10 @@ export const removeRuleCommand = defineCommand({
   arguments: { name },
   flags: editFlags,
   run: async ({ name: ruleName, ...flags }): Promise<number> =>
-    editPolicy(await ApiClient.openAsOperator(flags), flags, (policy) => removeRule(policy, ruleName)),
+    editPolicy(await ApiClient.openAsOperator(flags), flags, (policy) => removeRule(policy, ruleName), {
+      action: 'remove-rule',
+      name: ruleName,
+    }),
 });
 
 /** A size or a duration stays a text, which the parser of the policy reads. */

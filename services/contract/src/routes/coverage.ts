@@ -3,43 +3,58 @@ import type { ApiRoute } from '../api-route.js';
 import { object } from '../object-schema.js';
 import { asOf } from '../schemas/network.js';
 
-const gap = object({
-  subject: { type: 'string', description: 'What is not watched, such as `shop.example` or `ports`' },
-  machines: {
-    type: 'array',
-    items: { type: 'string' },
-    description: 'The names of up to 10 machines that have the gap. Empty for a gap of a cluster or of the network',
+const proposedCheck = object({ name: { type: 'string' }, url: { type: 'string' } });
+
+const gap = object(
+  {
+    subject: { type: 'string', description: 'What is not watched, such as `shop.example` or `ports`' },
+    machines: {
+      type: 'array',
+      items: { type: 'string' },
+      description: 'The names of up to 10 machines that have the gap. Empty for a gap of a cluster or of the network',
+    },
+    machineCount: { type: 'integer' },
+    reason: {
+      type: 'string',
+      description: 'A name of docs/reference/gaps.md, the reason of a non-alerting finding, or the cause of a finding',
+    },
+    text: { type: 'string', description: 'The reason in words, such as `ss is not installed`' },
+    since: { type: ['string', 'null'], format: 'date-time', description: 'Start of the gap; null if unknown' },
+    remedy: { type: 'string', description: 'Full sentences. Backticks mark code' },
+    state: {
+      type: 'string',
+      description:
+        '`failing`: the subject was watched and no longer is, or messages do not get out. `open`: the gap can be closed. `accepted`: the owner has chosen the gap, or nothing can close it',
+    },
+    check: { ...proposedCheck, description: 'The check that closes the gap, if the gap names a site' },
   },
-  machineCount: { type: 'integer' },
-  reason: {
-    type: 'string',
-    description: 'A name of docs/reference/gaps.md, the reason of a non-alerting finding, or the cause of a finding',
-  },
-  text: { type: 'string', description: 'The reason in words, such as `ss is not installed`' },
-  since: { type: ['string', 'null'], format: 'date-time', description: 'Start of the gap; null if unknown' },
-  remedy: { type: 'string', description: 'Full sentences. Backticks mark code' },
-  state: {
-    type: 'string',
-    description:
-      '`failing`: the subject was watched and no longer is, or messages do not get out. `open`: the gap can be closed. `accepted`: the owner has chosen the gap, or nothing can close it',
-  },
-});
+  ['check'],
+);
 
 export const getCoverage = {
   method: 'GET',
   path: '/v1/coverage',
   summary: 'What is watched, each gap with its remedy, and whether messages get out',
-  response: object({
-    asOf,
-    watched: { type: 'array', items: { type: 'string' }, description: 'Such as `5 machines` and `12 sites`' },
-    messages: object({
-      senders: { type: 'integer', description: 'Nodes that report and have a receiver' },
-      receivers: { type: 'array', items: { type: 'string' } },
-      text: { type: 'string', description: 'Such as `3 machines send to chat and pager; no delivery is failing`' },
-    }),
-    gaps: { type: 'array', items: gap, description: 'Up to 200 gaps: failing, then open, then accepted' },
-    omitted: { type: 'integer', description: 'The number of further gaps' },
-  }),
+  response: object(
+    {
+      asOf,
+      watched: { type: 'array', items: { type: 'string' }, description: 'Such as `5 machines` and `12 sites`' },
+      messages: object({
+        senders: { type: 'integer', description: 'Nodes that report and have a receiver' },
+        receivers: { type: 'array', items: { type: 'string' } },
+        text: { type: 'string', description: 'Such as `3 machines send to chat and pager; no delivery is failing`' },
+      }),
+      gaps: { type: 'array', items: gap, description: 'Up to 200 gaps: failing, then open, then accepted' },
+      omitted: { type: 'integer', description: 'The number of further gaps' },
+      uncheckedSites: {
+        type: 'array',
+        items: proposedCheck,
+        description:
+          'Advice, and no gaps: a proposed check for each declared public name that has none. Since release 0.8.0',
+      },
+    },
+    ['uncheckedSites'],
+  ),
 } as const satisfies ApiRoute;
 
 export type GapInfo = FromSchema<typeof gap>;

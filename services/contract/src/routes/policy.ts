@@ -65,6 +65,7 @@ const policyResponse = object(
       type: 'string',
       description: 'How the answering node is installed: `host`, `compose`, `kubernetes` or `demo`',
     },
+    helmRelease: { type: 'string', description: 'The Helm release of the answering node, as `namespace/name`' },
     mutes: {
       type: 'array',
       items: muteSchema,
@@ -92,7 +93,7 @@ const policyResponse = object(
       }),
     },
   },
-  ['origin', 'installation', 'mutes', 'rules', 'lapsedSince', 'lost'],
+  ['origin', 'installation', 'helmRelease', 'mutes', 'rules', 'lapsedSince', 'lost'],
 );
 
 export type PolicyResponse = FromSchema<typeof policyResponse>;

@@ -6,7 +6,7 @@
  *
  * The node remembers which sources it has read. If such a source stays unreadable, its entry is marked as lost.
  */
-import type { GapReasonName } from '@starling/contract';
+import { type GapReasonName, gapReasonOf } from '@starling/contract';
 import type { FeatureContext } from './feature.js';
 import type { RecordKind } from '../records/record-kind.js';
 import { codecOf, field } from '../records/fields.js';
@@ -171,8 +171,10 @@ class BlindSpots {
   }
 
   #onChange(): void {
-    // The losses come first, so that a full list cannot end their warning.
-    const spots = [...this.#spots.values()].sort((a, b) => Number(b.isLost) - Number(a.isLost));
+    // A full list must neither end the warning of a loss, nor drop an open gap for a gap by design.
+    const rankOf = ({ isLost, reasonName = '' }: BlindSpot): number =>
+      isLost === true ? 0 : gapReasonOf(reasonName).class === 'accepted' ? 2 : 1;
+    const spots = [...this.#spots.values()].sort((a, b) => rankOf(a) - rankOf(b));
     const rest = { what: 'further sources', reason: `a node lists at most ${maxBlindSpots}`, reasonName: 'limit' };
     this.#publish(blindSpotsKind, spots.length > maxBlindSpots ? [...spots.slice(0, maxBlindSpots - 1), rest] : spots);
     this.#surroundings?.onChange();

@@ -11,7 +11,6 @@ import type { PolicyEditing } from '../../stores/policy.js';
 import PolicyEditDialog from '../policy/PolicyEditDialog.vue';
 import CheckIcon from '../service/CheckIcon.vue';
 import ServiceLink from '../service/ServiceLink.vue';
-import UnwatchedSites from '../service/UnwatchedSites.vue';
 import CommandSteps from './CommandSteps.vue';
 
 const props = defineProps<{ editing: PolicyEditing }>();
@@ -100,7 +99,6 @@ watch([() => page.action, urlField], () => page.action === 'add-check' && urlFie
         </button>
       </li>
     </ul>
-    <UnwatchedSites v-if="answer?.unwatched" class="unwatched" :unwatched="answer.unwatched" />
     <h3>Add a check</h3>
     <form class="fields" @submit.prevent="save">
       <label class="wide">
@@ -151,8 +149,5 @@ watch([() => page.action, urlField], () => page.action === 'add-check' && urlFie
 .name {
   margin: 0 8px;
   font-weight: 600;
-}
-.unwatched {
-  padding: 0;
 }
 </style>

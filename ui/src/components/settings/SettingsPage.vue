@@ -4,12 +4,11 @@
  * shows the command or the values for this kind of installation.
  */
 import { computed, ref, useTemplateRef, watch } from 'vue';
-import { compareNames, printable } from '@starling/contract';
+import { compareNames, printable, stepsFor } from '@starling/contract';
 import { cancelSilence, fetchSilences } from '../../api/rest.js';
 import { formatCount, formatDateTime } from '../../domain/format.js';
 import { nameOf } from '../../domain/network-view.js';
 import { isDown, stateText } from '../../domain/node-state.js';
-import { stepsFor } from '../../domain/printed-commands.js';
 import { useNetwork } from '../../stores/network.js';
 import { usePage } from '../../stores/page.js';
 import { usePolicyEditing } from '../../stores/policy.js';
@@ -30,7 +29,7 @@ const network = useNetwork();
 const page = usePage();
 const editing = usePolicyEditing();
 const receivers = useReceivers();
-const { installation, release } = editing;
+const { installation, release, place } = editing;
 const newName = ref('');
 const addMachineHeading = useTemplateRef('addMachineHeading');
 
@@ -112,7 +111,7 @@ watch([() => page.action, addMachineHeading], () => page.action === 'add-machine
             <CommandSteps :steps="stepsFor('testReceivers', installation, { ...receivers, release })" />
           </TestMessage>
           <h3>{{ receivers.senders.length > 0 ? 'Change the receivers' : 'Set a receiver' }}</h3>
-          <CommandSteps :steps="stepsFor('changeReceivers', installation, receivers)" />
+          <CommandSteps :steps="stepsFor('changeReceivers', installation, place)" />
           <p class="secondary">
             An address is a secret, so it never passes through this page. Mail, Slack, Teams, Telegram, PagerDuty and
             webhooks work too.

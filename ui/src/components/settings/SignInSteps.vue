@@ -1,8 +1,7 @@
 <script setup lang="ts">
 /** The commands that give a sign-in link or the token, in this kind of installation. */
 import { computed } from 'vue';
-import type { Session } from '@starling/contract';
-import { stepsFor } from '../../domain/printed-commands.js';
+import { type Session, stepsFor } from '@starling/contract';
 import CommandSteps from './CommandSteps.vue';
 
 const props = defineProps<{ session: Session }>();

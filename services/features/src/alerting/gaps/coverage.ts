@@ -1,5 +1,6 @@
 /** Joins the gaps of all sources into one list, and words the answers of `/v1/coverage` and `/v1/scope`. */
 import {
+  countGaps,
   type CoverageResponse,
   type Finding,
   formatCount,
@@ -20,6 +21,7 @@ import { notificationsKind, receiversKind } from '../../records/notification-rec
 import { receiptsKind } from '../../records/receipts.js';
 import { countersBySite } from '../../records/request-counts.js';
 import { describeGaps, type Gap, gapOf } from './gap.js';
+import { SiteChecks } from './site-checks.js';
 import {
   blindSpotGaps,
   clusterGaps,
@@ -58,6 +60,7 @@ export class Coverage {
   readonly #present: readonly NodeId[];
   readonly #sites: ReturnType<typeof siteGaps>;
   readonly #clusters: ReturnType<typeof clusterGaps>;
+  readonly #siteChecks: SiteChecks;
   #countedExpected: Expected | undefined;
 
   constructor(sources: CoverageSources) {
@@ -66,6 +69,7 @@ export class Coverage {
     this.#present = this.#view.nodes.filter(isPresent).map(({ id }) => id);
     this.#sites = siteGaps(this.#view);
     this.#clusters = clusterGaps(this.#view);
+    this.#siteChecks = new SiteChecks(sources.policy()?.checks ?? [], agreedEntrances(this.#view).shown);
   }
 
   /** @param only leaves out the gaps of all other machines, whose metrics and ports are costly to read */
@@ -74,8 +78,7 @@ export class Coverage {
     const all = [
       ...this.#gapsOfMessages(),
       ...findingGaps(findings()),
-      ...this.#sites.gaps,
-      ...pageGaps(this.#view),
+      ...[...this.#sites.gaps, ...pageGaps(this.#view)].map((gap) => this.#siteChecks.applyTo(gap)),
       ...this.#gapsOfSources(only === undefined ? this.#expected : countExpected([only], this.#view.record)),
       ...(only === undefined ? this.#present : [only]).flatMap((id) =>
         unmeasuredGaps(id, Object.values(network.metrics([id]))),
@@ -92,10 +95,11 @@ export class Coverage {
       messages: this.#messages(this.#sources.findings()),
       gaps: gaps.slice(0, maxListedGaps),
       omitted: this.#sites.omitted + Math.max(0, gaps.length - maxListedGaps),
+      uncheckedSites: this.#siteChecks.advice.filter(({ name }) => !gaps.some(({ check }) => check?.name === name)),
     };
   }
 
-  /** Returns the list as the one line below a green status, which counts the sites and has no findings. */
+  /** Returns the list as the one line that the clients of release 0.7.0 show. The line counts the sites and has no findings. */
   scope(): ScopeResponse {
     const { asOf, record } = this.#view;
     const { ports, mounts } = this.#expected;
@@ -210,6 +214,12 @@ export class Coverage {
   #onMachines(subject: string, count: number): string {
     return count === 0 || count === this.#present.length ? subject : `${subject} on ${counted(count, 'machine')}`;
   }
+}
+
+/** Returns the number of gaps that `starling doctor` shows. Expected ports and mounts never add to that number. */
+export function countOpenGaps({ network, policy, findings }: Omit<CoverageSources, 'countExpected'>): number {
+  const nothing = { ports: 0, mounts: 0, resolvers: 0, omitted: 0, nodesWithoutPorts: [], nodesWithoutMounts: [] };
+  return countGaps(new Coverage({ network, policy, findings, countExpected: () => nothing }).describe());
 }
 
 export function coverageHandlers(sources: CoverageSources): Pick<RouteHandlers, 'getCoverage' | 'getScope'> {

@@ -16,6 +16,7 @@ export interface Gap {
   readonly state: (typeof states)[number];
   /** A Unix time by this node's clock; undefined if the start is unknown. */
   readonly sinceMs?: number | undefined;
+  readonly check?: GapInfo['check'];
 }
 
 interface Particulars {
@@ -36,7 +37,7 @@ export function gapOf(subject: string, node: NodeId | null, reason: string, part
 export function describeGaps(gaps: readonly Gap[], { nameOf }: Pick<FinderView, 'nameOf'>): GapInfo[] {
   const gravestFirst = [...gaps].sort((a, b) => states.indexOf(a.state) - states.indexOf(b.state));
   return [...groupBy(gravestFirst, ({ subject, reason }) => `${reason} ${subject}`).values()].map((alike) => {
-    const { subject, reason, text, remedy, state } = alike[0];
+    const { subject, reason, text, remedy, state, check } = alike[0];
     // The nodes that report a gap of their cluster are not the place of the gap.
     const nodes = alike.some(({ node }) => node === null) ? [] : [...new Set(alike.flatMap(({ node }) => node ?? []))];
     const sinceMs = alike.reduce((first, gap) => Math.min(first, gap.sinceMs ?? Infinity), Infinity);
@@ -49,6 +50,7 @@ export function describeGaps(gaps: readonly Gap[], { nameOf }: Pick<FinderView, 
       since: Number.isFinite(sinceMs) ? new Date(sinceMs).toISOString() : null,
       remedy,
       state,
+      ...(check && { check }),
     };
   });
 }

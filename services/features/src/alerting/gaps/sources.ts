@@ -1,5 +1,12 @@
 /** Derives the gaps from what the nodes already publish. Each function reads one source. */
-import { type Finding, isExpected, type MetricInfo, type NodeStatus, quietReasons } from '@starling/contract';
+import {
+  type Finding,
+  gapReasonOf,
+  isExpected,
+  type MetricInfo,
+  type NodeStatus,
+  quietReasons,
+} from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { blindSpotsKind, coreSubjects } from '../../core/blind-spots.js';
 import type { FinderView } from '../../core/finder.js';
@@ -55,9 +62,15 @@ export function blindSpotGaps({ nodes, record, localTime }: FinderView): Gap[] {
   return nodes.flatMap((node) =>
     (record(blindSpotsKind, node.id) ?? [])
       .filter(({ isLost }) => isPresent(node) || (isLost === true && isExpected(node)))
-      .map(({ what, reason: text, reasonName = 'unavailable', sinceMs, isLost }) =>
-        gapOf(what, node.id, reasonName, { text, isLost, sinceMs: sinceMs ? localTime(node.id, sinceMs) : undefined }),
-      ),
+      .map(({ what, reason: text, reasonName = 'unavailable', sinceMs, isLost }) => {
+        // Released nodes know no reason `in-container`, so the record names this reason only by its text.
+        const reason = text.startsWith(gapReasonOf('in-container').text) ? 'in-container' : reasonName;
+        return gapOf(what, node.id, reason, {
+          text,
+          isLost,
+          sinceMs: sinceMs ? localTime(node.id, sinceMs) : undefined,
+        });
+      }),
   );
 }
 

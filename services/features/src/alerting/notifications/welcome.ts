@@ -4,14 +4,14 @@
  *     Starling has started: nas: watching the machine, 3 containers (blog) and 1 site. Web UI: http://nas:9743/
  */
 import { createHash } from 'node:crypto';
-import { gapReasonOf, listOf } from '@starling/contract';
+import { describeGapCount, listOf } from '@starling/contract';
 import { readText, setting } from '@starling/runtime';
-import { blindSpotsKind } from '../../core/blind-spots.js';
 import type { FeatureContext } from '../../core/feature.js';
 import { completeFinding } from '../../core/finder.js';
 import { entrancesKind } from '../../records/entrances/record.js';
 import { serviceNameOf } from '../../platform/machine/unit-names.js';
 import { type StateDeclaration, stored } from '../../core/state.js';
+import { countOpenGaps } from '../gaps/coverage.js';
 import type { Sink } from './addresses.js';
 import type { Notification } from './message.js';
 import type { ReceiverTransport } from '../../core/receiver-transport.js';
@@ -96,13 +96,9 @@ function countOf(count: number, noun: string): string {
 }
 
 /** What was never watched sends no message of its own, so the first message counts the gaps that can be closed. */
-function describeGaps({ network, self }: FeatureContext): string {
-  const reasons = [
-    ...(network.record(entrancesKind, self.id)?.notes?.unwatched ?? []).map(({ reason }) => `site-${reason}`),
-    ...(network.record(blindSpotsKind, self.id) ?? []).map(({ reasonName = 'unavailable' }) => reasonName),
-  ];
-  const count = reasons.filter((reason) => gapReasonOf(reason).class !== 'accepted').length;
-  return count === 0 ? '' : ` "starling doctor" lists ${countOf(count, 'gap')} in what is watched.`;
+function describeGaps(context: FeatureContext): string {
+  const count = countOpenGaps(context);
+  return count === 0 ? '' : ` "starling doctor" lists ${describeGapCount(count)} in what is watched.`;
 }
 
 function describeWatched({ machine: { engine }, network, self }: FeatureContext): string {

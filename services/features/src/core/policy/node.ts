@@ -15,7 +15,7 @@
  */
 import { type PolicyResponse, ProblemError } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { readOneOf, readPath, setting, type ValidSettingValues } from '@starling/runtime';
+import { readOneOf, readPath, readText, setting, type ValidSettingValues } from '@starling/runtime';
 import { hasCrossed } from './ancestry.js';
 import { checkSettings } from './check-settings.js';
 import type { Feature, FeatureContext } from '../feature.js';
@@ -41,6 +41,12 @@ const settings = {
     'host',
     readOneOf('host', 'compose', 'demo'),
     'The kind of installation whose commands the web UI shows. compose.yaml and the demo set it, and a pod needs no value.',
+  ),
+  helmRelease: setting(
+    'HELM_RELEASE',
+    null,
+    readText(/^[\w-]+\/[\w.-]+$/, 'NAMESPACE/NAME'),
+    'The Helm release that printed commands upgrade, as `NAMESPACE/NAME`. The chart sets it.',
   ),
   policy: setting(
     'POLICY',
@@ -167,7 +173,13 @@ async function addEntry(
 }
 
 function describePolicy(
-  { self, network, machine, nodesWithout, settings: { policy: path, installation, operatorKeys } }: Context,
+  {
+    self,
+    network,
+    machine,
+    nodesWithout,
+    settings: { policy: path, installation, helmRelease, operatorKeys },
+  }: Context,
   own: OwnPolicy,
   replica: Replica,
 ): PolicyResponse {
@@ -203,6 +215,7 @@ function describePolicy(
     pending,
     origin: needsFile ? (path === chartPolicyPath ? 'helm' : 'file') : 'operator',
     installation: machine.host.system.container === 'pod' ? 'kubernetes' : installation,
+    ...(helmRelease !== null && { helmRelease }),
     mutes: [...(own.current()?.mutes ?? [])],
     rules: ruleSettingsOf(own.current()?.rules ?? []),
     ...describeKept(replica),

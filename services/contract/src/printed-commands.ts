@@ -1,8 +1,9 @@
 /**
- * The commands for what the web UI cannot do itself, for each kind of installation. The edits of the policy come from
- * `instructionsFor`, which the command line shares. test/support/printed-commands.ts makes sure that a test runs each command.
+ * The commands that the web UI and `starling doctor` print, for each kind of installation. `stepsFor` words each task, and
+ * `instructionsFor` each edit of the policy. test/support/printed-commands.ts makes sure that a test runs each command.
  */
-import { type EditInstructions, type Session, shellLine } from '@starling/contract';
+import { type EditInstructions, helmStep, shellLine } from './edit-instructions.js';
+import type { Session } from './types.js';
 
 export const installations = ['host', 'compose', 'kubernetes', 'demo'] as const;
 export type Installation = (typeof installations)[number];
@@ -16,11 +17,13 @@ export interface CommandInput {
   readonly pageUrl?: string;
   /** Without the names of the Helm release, no command that enters a pod is shown. */
   readonly release?: Session['release'] | undefined;
+  /** The Helm release, as `namespace/name`. */
+  readonly helmRelease?: string | undefined;
 }
 
 type Steps = (input: CommandInput) => EditInstructions[];
 
-/** People paste these commands into a shell, and a member chooses its own name. */
+/** People paste these commands into a shell. */
 const plainName = /^[A-Za-z0-9][\w.-]*$/;
 export const exampleReceiver = 'ntfy:https://ntfy.sh/YOUR-TOPIC';
 const withOperatorKey = 'Run this where the operator key is:';
@@ -36,6 +39,7 @@ const inDemo =
     { lead: 'With the installed package, run:', text },
   ];
 const nameIn = ({ name = '' }: CommandInput): string => (plainName.test(name) ? name : 'NAME');
+const inviteOf = (input: CommandInput): string => `starling invite ${nameIn(input)} --ssh root@${nameIn(input)}`;
 const onSender =
   (text: string): Steps =>
   ({ senders = [] }) => [{ lead: `To send a test, run this on ${senders[0] ?? 'a sender'}:`, text }];
@@ -50,7 +54,7 @@ function inPod(program: 'node' | 'ui', lead: string, command: string, { release 
 
 export const printedCommands = {
   addMachine: {
-    host: (input) => [{ lead: withOperatorKey, text: `starling invite ${nameIn(input)} --ssh root@${nameIn(input)}` }],
+    host: (input) => [{ lead: withOperatorKey, text: inviteOf(input) }],
     compose: (input) => {
       const file = `${nameIn(input)}.invitation`;
       return [
@@ -69,22 +73,19 @@ export const printedCommands = {
   },
   changeReceivers: {
     host: step(withOperatorKey, `starling receivers ${exampleReceiver}`),
-    compose: ({ senders = [] }) => {
-      const command = `STARLING_NOTIFY=${exampleReceiver} docker compose up -d`;
-      if (senders.length <= 1) return [{ lead: 'Run this on the host, beside compose.yaml:', text: command }];
-      const hosts = senders.map((name) => (plainName.test(name) ? name : 'HOST')).join(' ');
-      return [
-        {
-          lead: 'Run this beside compose.yaml, on a computer that can log in to the hosts with ssh:',
-          text: `for host in ${hosts}; do DOCKER_HOST=ssh://$host ${command}; done`,
-        },
-      ];
-    },
-    kubernetes: step(
-      'Put these lines into your Helm values, and run helm upgrade:',
-      `node:\n  notify:\n    addresses: ["${exampleReceiver}"]`,
+    // A member chooses its own name, so no command takes a host from the names of the senders.
+    compose: step(
+      'Run this on each host that is to send, beside compose.yaml:',
+      `STARLING_NOTIFY=${exampleReceiver} docker compose up -d`,
     ),
+    kubernetes: ({ helmRelease }) => [helmStep(helmRelease, 'node.notify.addresses', [exampleReceiver])],
     demo: inDemo('Stop the demo.', `starling demo --notify ${exampleReceiver}`),
+  },
+  readLogs: {
+    host: (input) => [
+      { lead: 'For each of these machines, run this where the operator key is:', text: `${inviteOf(input)} --logs` },
+    ],
+    compose: step('Run this on each of these hosts, beside compose.yaml:', 'STARLING_LOGS=true docker compose up -d'),
   },
   testReceivers: {
     host: onSender('starling notify test'),

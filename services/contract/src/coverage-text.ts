@@ -1,0 +1,38 @@
+/** The count of gaps and their commands, which the first message, `doctor`, `status` and the web UI share. */
+import { type EditInstructions, instructionsFor, type PolicyPlace } from './edit-instructions.js';
+import { stepsFor } from './printed-commands.js';
+import { formatCount } from './quantities.js';
+import type { CoverageResponse, GapInfo } from './routes/coverage.js';
+
+/** Counts only the gaps that their owner can close, and has not chosen. */
+export function countGaps({ gaps, omitted }: Pick<CoverageResponse, 'gaps' | 'omitted'>): number {
+  return gaps.filter(({ state }) => state !== 'accepted').length + omitted;
+}
+
+export function describeGapCount(count: number): string {
+  return count === 0 ? 'Everything is watched' : `${formatCount(count)} ${count === 1 ? 'gap' : 'gaps'}`;
+}
+
+const caddySteps: readonly EditInstructions[] = [
+  {
+    lead: 'Begin the Caddyfile with these lines, or merge them into its global options:',
+    text: '{\n  metrics {\n    per_host\n  }\n}',
+  },
+  {
+    lead: 'In a container, or with "admin off", also add this site, and do not publish its port:',
+    text: ':9180 {\n  metrics\n}',
+  },
+];
+
+/** Returns the commands or the lines that carry out the remedy of a gap in this installation. */
+export function stepsOfGap({ reason, check }: GapInfo, place: PolicyPlace): readonly EditInstructions[] {
+  const { installation = 'host' } = place;
+  if (check !== undefined) return [stepOfCheck(check, place)];
+  if (reason === 'no-receiver') return stepsFor('changeReceivers', installation, place);
+  if (reason === 'requests-need-logs') return stepsFor('readLogs', installation, place);
+  return reason === 'caddy-metrics' ? caddySteps : [];
+}
+
+export function stepOfCheck(check: NonNullable<GapInfo['check']>, place: PolicyPlace): EditInstructions {
+  return instructionsFor({ action: 'add-check', name: check.name, url: check.url }, place, 'mutes');
+}

@@ -1,0 +1,76 @@
+/** The remedies of `starling doctor` close its gaps, and the first message, `status` and `doctor` agree on their number. */
+import { expect, it } from 'vitest';
+import { argumentsOf, stepsIn } from '../support/printed-commands.js';
+import { MadeUpCluster } from './rig/cluster.js';
+import { Fleet } from './rig/fleet.js';
+import { controller } from './rig/ingress.js';
+import { nginx } from './rig/layouts.js';
+import type { Machine } from './rig/machine.js';
+import { countRequests } from './rig/router.js';
+import { Story } from './rig/story.js';
+
+const nothingLeft = /\nEverything is watched\..*\n$/;
+
+it('on a host, the remedies and the advice leave nothing to do', async () => {
+  const prepare = (machine: Machine): void =>
+    void countRequests(machine, 'nginx', { 'shop.example': { perSecond: 1 } });
+  const fleet = await Fleet.start({
+    machines: [{ name: 'web-1', isSender: true, services: [nginx], prepare }, { name: 'db-1' }],
+    settings: { STARLING_ENTRANCES: 'notify', STARLING_LOGS: 'false', STARLING_NOTIFY_WELCOME: 'Hello.' },
+    warmUp: '10s',
+  });
+  const { starling } = new Story(fleet);
+  await fleet.run('2m');
+  const { output } = await starling('doctor');
+  expect(fleet.takeTexts(), output).toEqual([expect.stringContaining('"starling doctor" lists 1 gap ')]);
+  expect((await starling('status')).output).toContain('"starling doctor" lists 1 gap.');
+  expect(output).toMatch(/^1 gap\./m);
+  expect(stepsIn(output)).toEqual([
+    'starling invite NAME --ssh root@NAME --logs',
+    'starling check add shop.example-public http://shop.example',
+  ]);
+
+  const { node } = fleet.machine('web-1');
+  node.settings['STARLING_LOGS'] = 'true';
+  node.restart();
+  await fleet.run('1m');
+  const [, , name = '', url] = argumentsOf(stepsIn(output)[1] ?? '');
+  await fleet.apply({ checks: { [name]: url } });
+  expect((await starling('doctor')).output).toMatch(nothingLeft);
+  expect((await starling('status')).output).toContain('Everything is watched.');
+});
+
+it('on Kubernetes, each edit of the policy is one helm upgrade, whose check closes the gap of a site', async () => {
+  const policyFile = '/etc/starling/policy/policy';
+  const settings = {
+    STARLING_ENTRANCES: 'notify',
+    STARLING_REQUESTS: 'false',
+    STARLING_OPERATOR_KEYS: '',
+    STARLING_POLICY: policyFile,
+    STARLING_HELM_RELEASE: 'ops/watch',
+  };
+  const { fleet } = await MadeUpCluster.start({ settings, warmUp: '10s' }, (cluster) => {
+    cluster.ingress.sites.set('shop.example', { service: 'shop/web', status: 404 });
+    cluster.deploy(controller, 1, { calls: [] });
+    cluster.deploy('shop/web', 1, { calls: [] });
+  });
+  const { starling } = new Story(fleet);
+  for (const { files } of fleet.machines) files.write(policyFile, '{}');
+  await fleet.run('2m');
+  const upgrade = 'helm upgrade watch charts/starling --namespace ops --reset-then-reuse-values --set-json';
+  for (const [line, policy] of [
+    ['rules set cpu-busy --above 0.8', '{"rules":{"cpu-busy":{"above":0.8}}}'],
+    ['check add db tcp://db:1 --every 1m', '{"checks":{"db":{"url":"tcp://db:1","every":"1m"}}}'],
+    ['mute --rule overloaded', '{"x-mutes":{"overloaded":{"rule":"overloaded"}}}'],
+  ] as const)
+    expect((await starling(...line.split(' '))).output).toContain(`\n${upgrade} 'policy=${policy}'\n`);
+  expect((await starling('rules', 'set', 'cpu-busy', '--above', '80')).output).toContain('For 80 %, write 0.8');
+
+  const { output } = await starling('doctor');
+  expect(output).toMatch(/^1 gap\.[^]*\[no-known-page]/m);
+  const policy = '{"checks":{"shop.example-public":"http://shop.example"}}';
+  expect(stepsIn(output)).toEqual([`${upgrade} 'policy=${policy}'`]);
+  for (const { files } of fleet.machines) files.write(policyFile, policy);
+  await fleet.run('20s');
+  expect((await starling('doctor')).output).toMatch(nothingLeft);
+});
