@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { MadeUpCluster } from './rig/cluster.js';
 import type { FleetSpec } from './rig/fleet.js';
 import { controller } from './rig/ingress.js';
+import { unexaminedOf } from './rig/trail.js';
 
 function startShop(spec: Partial<FleetSpec>): Promise<MadeUpCluster> {
   return MadeUpCluster.start({ ...spec, machineCount: 2, warmUp: '250s' }, (cluster) => {
@@ -21,10 +22,9 @@ it.each(['shop/broker', 'shop/web'])('requests that wait at %s are only a lead',
   network.faults.set(workload, 'locked');
   await fleet.run('100s');
   expect(fleet.takeTexts(), fleet.describe()).toEqual([
-    expect.stringMatching(
-      /^Critical: shop is down.*\n1\. shop\/(?:web|broker) keeps its clients waiting.*shop\/broker \(waits: it may pass/s,
-    ),
+    expect.stringMatching(/^Critical: shop is down.*\n1\. shop\/(?:web|broker) keeps its clients waiting/),
   ]);
+  expect(unexaminedOf(fleet)).toContain('shop/broker: waits: it may pass');
 });
 
 it.each([

@@ -6,6 +6,7 @@ import { Fleet } from './rig/fleet.js';
 import { nginx } from './rig/layouts.js';
 import type { Machine } from './rig/machine.js';
 import type { ServiceSpec } from './rig/service.js';
+import { trailOf, unexaminedOf } from './rig/trail.js';
 
 const mariadb: ServiceSpec = { name: 'mariadb', uid: 104, ports: [3_306], socket: '/run/mariadb/mariadb.sock' };
 const php: ServiceSpec = { name: 'php8.2-fpm', uid: 33, socket: '/run/php/php8.2-fpm.sock' };
@@ -72,9 +73,8 @@ it('the trail leads through a Unix socket to a locked database on another machin
   const { fleet, web, textsAfter } = await startBlog(true);
   web.service(php.name).acceptQueue = 50;
   const texts = await textsAfter(() => (fleet.machine('db-1').service('mariadb').isBlocked = true));
-  expect(texts.at(-1), fleet.describe()).toMatch(
-    /mariadb on db-1 keeps its clients waiting.*Path: nginx → php8.2-fpm → mariadb/s,
-  );
+  expect(texts.at(-1), fleet.describe()).toMatch(/mariadb on db-1 keeps its clients waiting/);
+  expect(trailOf(fleet)).toBe('nginx → php8.2-fpm → mariadb');
   expect(texts.join()).not.toContain('php8.2-fpm keeps');
 });
 
@@ -190,7 +190,8 @@ it('fifty further ports do not push a checked service out of the examination', a
   });
   fleet.machine('web-1').service('shop').failureShare = 1;
   await fleet.run('1m');
-  expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.not.stringContaining('Not examined')]);
+  expect(fleet.takeTexts(), fleet.describe()).toHaveLength(1);
+  expect(unexaminedOf(fleet)).toBe('');
   expect(fleet.findings()[0]?.examined).toContainEqual(expect.objectContaining({ service: 'shop', signs: [] }));
 });
 
@@ -198,19 +199,22 @@ it.each([
   [
     'the database is the first lead if it holds requests too',
     ['proxy', 'web', 'db'],
-    /^Critical: shop is down.*\n1\. shop\/db on nas keeps its clients waiting.*Path: shop\/proxy → shop\/web → shop\/db/s,
+    /^Critical: shop is down.*\n1\. shop\/db on nas keeps its clients waiting/s,
+    /^shop\/proxy → shop\/web → shop\/db$/m,
   ],
   [
     'the database is the first lead although the samples of the application show no wait',
     ['proxy', 'db'],
-    /^Critical: shop is down.*\n1\. shop\/db on nas keeps its clients waiting.*Path: shop\/proxy → shop\/web → shop\/db/s,
+    /^Critical: shop is down.*\n1\. shop\/db on nas keeps its clients waiting/s,
+    /^shop\/proxy → shop\/web → shop\/db$/m,
   ],
   [
     'the trail ends at an application that also calls an outside server',
     ['proxy', 'web'],
-    /^Critical: shop is down.*\n1\. shop\/web on nas keeps its clients waiting.*port 443 is not visible/s,
+    /^Critical: shop is down.*\n1\. shop\/web on nas keeps its clients waiting/s,
+    /port 443 is not visible/,
   ],
-])('when containers keep their clients waiting, %s', async (_title, holding, text) => {
+])('when containers keep their clients waiting, %s', async (_title, holding, text, examination) => {
   let engine!: RecordedEngine;
   const prepare = (machine: Machine): void => {
     engine = new RecordedEngine(machine, 'kill');
@@ -228,6 +232,7 @@ it.each([
   engine.refresh();
   await fleet.run('80s');
   expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.stringMatching(text)]);
+  expect(`${trailOf(fleet)}\n${unexaminedOf(fleet)}`).toMatch(examination);
 });
 
 it.each([
@@ -235,7 +240,7 @@ it.each([
     'a locked database behind the socket',
     ['proxy', 'db'],
     0,
-    /^Critical: shop is down.*\n1\. shop\/db on nas keeps.*shop\/proxy → shop\/web → shop\/db/s,
+    /^Critical: shop is down.*\n1\. shop\/db on nas keeps its clients waiting/,
   ],
   [
     'the container at which requests queue',
@@ -308,9 +313,8 @@ it('a container that waits at a Unix socket of its host is not blamed', async ()
   engine.refresh();
   engine.useSocketOfHost(3);
   await fleet.run('80s');
-  expect(fleet.takeTexts(), fleet.describe()).toEqual([
-    expect.stringMatching(/^Critical: shop\b[^/]*down.*shop\/web.*Unix socket that it uses is not visible/s),
-  ]);
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.stringMatching(/^Critical: shop\b[^/]*down/)]);
+  expect(unexaminedOf(fleet)).toMatch(/shop\/web.*Unix socket that it uses is not visible/);
 });
 
 it('a locked database in a pod is the first lead', async () => {
@@ -323,8 +327,7 @@ it('a locked database in a pod is the first lead', async () => {
   network.faults.set('blog/db', 'locked');
   await fleet.run('2m');
   expect(fleet.takeTexts(), fleet.describe()).toEqual([
-    expect.stringMatching(
-      /^Critical: blog is down.*\n1\. blog\/db keeps its clients waiting.*Path: blog\/front → blog\/db/s,
-    ),
+    expect.stringMatching(/^Critical: blog is down.*\n1\. blog\/db keeps its clients waiting/s),
   ]);
+  expect(trailOf(fleet)).toBe('blog/front → blog/db');
 });

@@ -54,7 +54,6 @@ it('a hang that the demo has just invited, and a second hang, each send the mess
   while (!(await hasLearned())) await fleet.run('1s');
   for (const round of ['first', 'second']) {
     expect(await hang('40s'), `${round} hang: ${fleet.describe()}`).toEqual([readmeMessage, resolved]);
-    expect(fleet.messages.at(-2)?.text).toContain('Path: shop → ');
   }
   const { incidents } = await fleet.api('listWholeIncidents');
   expect(incidents.map(({ title }) => title)).toEqual([readmeTitle, readmeTitle]);

@@ -7,6 +7,7 @@ import { Fleet } from './rig/fleet.js';
 import { application, nginx, postgresql, redis } from './rig/layouts.js';
 import type { Machine } from './rig/machine.js';
 import { FleetTransport } from './rig/transport.js';
+import { trailOf, unexaminedOf } from './rig/trail.js';
 
 const database = { ...postgresql, name: 'postgresql' };
 
@@ -103,8 +104,8 @@ it('a locked database is the first lead of the shop, with its evidence, for as l
       /^Critical: shop is down: .*\n1\. postgresql on db-1 keeps its clients waiting \(up to \d+ s\)/,
     ),
   ]);
-  expect(texts[0]).toContain('Path: nginx → shop → postgresql\n');
-  expect(texts[0]).not.toMatch(/because|redis/);
+  expect(trailOf(fleet)).toBe('nginx → shop → postgresql');
+  expect(texts[0]).not.toMatch(/because|redis|Path/);
 
   const id = fleet.findings().find(({ role }) => role === 'cause')?.incident ?? '';
   const { output } = await runCommand(fleet.machine('lb-1'), ['incidents', id]);
@@ -132,16 +133,15 @@ it('a pool that holds its clients, and has lost the connections to its server, i
   ]);
 });
 
-it('a service whose connections cannot be read is neither cleared nor blamed, and the message says why', async () => {
+it('a service whose connections cannot be read is neither cleared nor blamed, and the finding says why', async () => {
   const { fleet } = await startShop();
   fleet.machine('app-1').programs.set('ss', () => {
     throw new Error('Cannot open netlink socket');
   });
   fleet.machine('db-1').service('postgresql').isBlocked = true;
   await fleet.run('1m');
-  expect(fleet.takeTexts(), fleet.describe()).toEqual([
-    expect.stringMatching(/^Critical: shop is down.*\nNot examined: shop \(waits: ss: Cannot open netlink socket\)/s),
-  ]);
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.stringMatching(/^Critical: shop is down/)]);
+  expect(unexaminedOf(fleet)).toContain('shop: waits: ss: Cannot open netlink socket');
 });
 
 it('the deepest service with new errors is the first lead, and no secret of its log leaves the node', async () => {

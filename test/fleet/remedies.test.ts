@@ -50,7 +50,7 @@ it('on Kubernetes, each edit of the policy is one helm upgrade, whose check clos
     STARLING_HELM_RELEASE: 'ops/watch',
   };
   const { fleet } = await MadeUpCluster.start({ settings, warmUp: '10s' }, (cluster) => {
-    cluster.ingress.sites.set('shop.example', { service: 'shop/web', status: 404 });
+    cluster.ingress.sites.set('shop.example', { service: 'shop/web', status: 401 });
     cluster.deploy(controller, 1, { calls: [] });
     cluster.deploy('shop/web', 1, { calls: [] });
   });

@@ -16,7 +16,7 @@ it('a summary lists an outage, a change and a reboot, and calls no time quiet in
   const { time: start } = (await summary('1m')).asOf;
   expect(summarySentenceOf(await summary('5m'))).toBe('All was quiet: no incident and no change.');
   expect(summarySentenceOf(await summary('40d'))).toMatch(
-    /^host-1 has no data for 39 d 23 h of this time, and knows of no/,
+    /^host-1 has watched since \w+ \d+ \w+ [\d:]+, and knows of no/,
   );
 
   await fleet.run('10s');

@@ -1,7 +1,6 @@
 /** Reads the roles of findings, so that the terminal, the web UI and messages show an incident once. */
 import { factsOf, isServiceName } from './facts.js';
-import { compareNames, listOf } from './finding-text.js';
-import { groupBy } from './group-by.js';
+import { compareNames } from './finding-text.js';
 import { maxLeadsInMessage } from './leads.js';
 import { formatCount } from './quantities.js';
 import type { ExaminedService, Finding } from './types.js';
@@ -83,23 +82,26 @@ export function describeAffected(victims: readonly Finding[], cause?: Finding): 
   return `${isProbable ? 'Probably affected' : 'Affected'}: ${names.slice(0, maxAffectedNames).join(', ')}${more}`;
 }
 
+/** Leaves out the harm that the title names. The probes and the real requests of one site are two findings about that harm. */
+export function victimsBeyondTitle(victims: readonly Finding[], cause: Finding): Finding[] {
+  const harm = victims.find(({ key }) => key === cause.harm?.key);
+  return victims.filter((victim) => victim !== harm && (victim.about ?? null) !== harm?.about);
+}
+
 /** Returns a line such as `Also affected: checkout`, which leaves out the harm that the title of the incident names. */
 export function describeAlsoAffected(victims: readonly Finding[], cause: Finding, namesOwnCheck = false): string {
-  // The probes and the real requests of one site are two findings about the same subject.
-  const harm = victims.find(({ key }) => key === cause.harm?.key);
-  const others = victims.filter((victim) => victim !== harm && (victim.about ?? null) !== harm?.about);
-  const line = describeAffected(others, namesOwnCheck ? undefined : cause);
+  const line = describeAffected(victimsBeyondTitle(victims, cause), namesOwnCheck ? undefined : cause);
   if (cause.harm === undefined) return line;
   return line.replace(/^Affected/, 'Also affected').replace(/^Probably/, 'Probably also');
 }
 
 /**
- * Returns the lines that follow the victims of an open incident: the path and the gaps of the examination, the services of a
+ * Returns the lines that follow the victims of an open incident: the line in the cause's log, the services of a
  * lost machine, the checks at risk, and the faults that do not explain the incident.
  * @param affected the line of `describeAffected` above these lines, whose names are not repeated as at risk
  */
 export function describeSurroundings(finding: Finding, affected = ''): string[] {
-  const { text, title, evidence, alsoOpen, examined = [], harm, leads, possiblyRelated } = finding;
+  const { text, evidence, alsoOpen, examined = [], harm, leads, possiblyRelated } = finding;
   const listed = [harm?.name, ...affected.split(/[:,.] | and (?:\S+ more)?/)];
   const atRisk = finding.atRisk?.filter((other) => !listed.includes(other)) ?? [];
   const line = examined.find(({ role }) => role === 'cause')?.lines[0];
@@ -108,28 +110,12 @@ export function describeSurroundings(finding: Finding, affected = ''): string[] 
     [{ text }, ...(leads ?? []).slice(0, maxLeadsInMessage)].some((said) => said.text.includes(line))
       ? []
       : [`In its log: "${line}"`]),
-    // If a service is plainly down, the healthy services above it tell people nothing.
-    ...(title === undefined ? describeTrail(examined) : []),
     ...(evidence['services'] === undefined ? [] : [`Lost with it: ${evidence['services']}`]),
     ...(atRisk.length === 0 ? [] : [`At risk: ${atRisk.join(', ')}`]),
     ...(possiblyRelated === undefined || leads !== undefined
       ? []
       : [`Possibly related: ${possiblyRelated.join('; ')}`]),
     ...(alsoOpen === undefined ? [] : [`Also open, and older than this incident: ${alsoOpen.join('; ')}`]),
-  ];
-}
-
-/** Returns a line such as `Path: haproxy → app → postgresql`, and a line with the gaps. Neither line clears a service. */
-function describeTrail(examined: readonly ExaminedService[]): string[] {
-  const namesOf = (services: readonly ExaminedService[]): string[] => [...new Set(services.map((one) => one.service))];
-  const path = namesOf(examined.filter(({ role }) => role !== 'other'));
-  const unexamined = examined.filter(({ role, gaps }) => role !== 'cause' && gaps !== undefined);
-  const gaps = [...groupBy(unexamined, (service) => service.gaps?.join('; '))].map(
-    ([reasons, services]) => `${listOf(namesOf(services))} (${reasons})`,
-  );
-  return [
-    ...(path.length > 1 ? [`Path: ${path.join(' → ')}`] : []),
-    ...(gaps.length === 0 ? [] : [`Not examined: ${listOf(gaps)}`]),
   ];
 }
 

@@ -103,10 +103,9 @@ function describeCause(title: string, finding: Finding): string {
 function describeLeadBeyond(title: string, lead: Lead, isFirst: boolean): string {
   const { text } = lead;
   if (typeOf(lead) === 'changed') return title.includes(text.slice(text.indexOf(': ') + 2)) ? '' : text;
-  const [, rest] = isFirst && title.includes(lead.title) ? text.split(lead.title) : [];
-  if (rest === undefined) return text.startsWith('Possibly') ? text : `Lead: ${text}`;
-  const facts = rest.replace(/^ \((.*?)\)|^[,:;]? /, '$1');
-  return facts && `Evidence: ${facts}`;
+  // The length of a wait is worth no row of its own, and the evidence of the report has that figure.
+  if (isFirst && title.includes(text.replace(/ \(up to [^)]*\)$/, ''))) return '';
+  return text.startsWith('Possibly') ? text : `Lead: ${text}`;
 }
 
 /** Leads have their changes already. What several machines share comes last, because each machine's own change tells more. */

@@ -79,6 +79,12 @@ export function printedUnit(unit: string, name: string): string {
   return `${head.startsWith('{') ? '' : (printedUnits.get(head) ?? head)}${tail}`;
 }
 
+function percentOf(share: number, unit: string): string {
+  if (unit === 's/s' && share > 0 && share < 1e-4) return '<0.01';
+  // Shares travel rounded to a thousandth, so `0.100 %` would suggest a precision that they do not have.
+  return threeDigits(share * 100).replace(/^(0\.\d+?)0+$/, '$1');
+}
+
 /** Bytes (`By`) get binary prefixes, other units decimal ones. */
 export function formatMetric(value: number | null | undefined, unit: string, name: string): Quantity {
   if (value === null || value === undefined || !Number.isFinite(value)) return unknownQuantity;
@@ -86,9 +92,7 @@ export function formatMetric(value: number | null | undefined, unit: string, nam
   const printed = printedUnit(unit, name);
   // The kernel updates these totals in steps, so a rate over a second can exceed the time that passed.
   if (unit === 's/s' && name.startsWith('starling.pressure.')) return formatMetric(Math.min(1, value), '1', name);
-  // Shares travel rounded to a thousandth, so `0.100 %` would suggest a precision that they do not have.
-  if (isPercentage(name, unit))
-    return { number: threeDigits(value * 100).replace(/^(0\.\d+?)0+$/, '$1'), unit: printed };
+  if (isPercentage(name, unit)) return { number: percentOf(value, unit), unit: printed };
   if (unit === 's') return seconds(value);
   if (unit === 'ms') return seconds(value / 1_000);
   if (printed === '%' || printed === '°C') return { number: threeDigits(value), unit: printed };

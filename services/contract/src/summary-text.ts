@@ -20,8 +20,7 @@ const messageTexts = {
 export function summarySentenceOf({ asOf, entries, caveats }: SummaryResponse, namesWorst = true): string {
   const ofType = (wanted: SummaryEntry['type']): SummaryEntry[] => entries.filter(({ type }) => type === wanted);
   const incidents = ofType('incident');
-  const gapSeconds = ofType('gap').reduce((sum, gap) => sum + secondsOf(gap, asOf.time), 0);
-  const blindness = gapSeconds > 0 ? `${asOf.name} has no data for ${formatSpan(gapSeconds)} of this time` : '';
+  const blindness = describeBlindness(ofType('gap'), asOf);
   const [worst] = [...incidents].sort(
     (a, b) => rankOf(b) - rankOf(a) || secondsOf(b, asOf.time) - secondsOf(a, asOf.time),
   );
@@ -45,9 +44,22 @@ export function summarySentenceOf({ asOf, entries, caveats }: SummaryResponse, n
   return caveats.length > 0 ? 'No incident is on record.' : 'All was quiet: no incident and no change.';
 }
 
-/** Returns the title of an entry, and the harm of an incident as its second line. That line is empty if nothing was harmed. */
-export function linesOfEntry({ text, incident }: SummaryEntry): { readonly title: string; readonly harm: string } {
-  return { title: incident?.title ?? text, harm: incident?.title !== undefined && incident.isHarm ? text : '' };
+/** The time before the first start of a node is no loss. */
+function describeBlindness(gaps: readonly SummaryEntry[], { name, time }: SummaryResponse['asOf']): string {
+  const start = gaps.find(({ isBeforeStart }) => isBeforeStart === true)?.end;
+  const lostSeconds = gaps.reduce((sum, gap) => sum + (gap.isBeforeStart === true ? 0 : secondsOf(gap, time)), 0);
+  const clauses = [
+    ...(start ? [`has watched since ${formatLocalTime(start)}`] : []),
+    ...(lostSeconds > 0 ? [`has no data for ${formatSpan(lostSeconds)} of this time`] : []),
+  ];
+  return clauses.length === 0 ? '' : `${name} ${clauses.join(' but ')}`;
+}
+
+/** Returns the title that the messages had, with the duration of an incident that has ended. */
+export function titleOfEntry(entry: SummaryEntry): string {
+  const { text, incident, end } = entry;
+  if (incident?.title === undefined) return text;
+  return end && end > entry.start ? `${incident.title} (${formatSpan(secondsOf(entry, end))})` : incident.title;
 }
 
 /** Says whether people got a message about an incident. Returns an empty text for any other entry. */

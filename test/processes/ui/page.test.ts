@@ -160,7 +160,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await page.locator('[data-check=shop][data-state=down]').waitFor();
     const card = page.locator('[data-cause=port-closed]');
     const victims = async (): Promise<string[]> => (await card.locator('.victim strong').allInnerTexts()).sort();
-    await expect.poll(victims, { timeout: deadlineMs }).toEqual(['app-1', 'app-2', 'shop']);
+    await expect.poll(victims, { timeout: deadlineMs }).toEqual(['app-1', 'app-2']);
     await expect
       .poll(() => card.innerText(), { timeout: deadlineMs })
       .toMatch(/database on node-5 is down.*port \d+ has stopped listening.*deploy 42/s);

@@ -1,7 +1,6 @@
 /**
- * Takes the screenshots: `node test/processes/ui/screenshot.mjs`. The README shows the real demo, and the manual shows a made-up shop,
- * which has a past. The argument `readme` or `manual` selects one of them. The README's recording needs ffmpeg, and four
- * minutes. Further arguments go to `starling demo`.
+ * Takes the three pictures of the documents from a settled demo: `node test/processes/ui/screenshot.mjs`. It needs ffmpeg,
+ * and four minutes. Arguments go to `starling demo`.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -10,7 +9,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { chromium } from 'playwright-core';
 import { findBrowser } from './browser-path.mjs';
-import { importTypeScript } from './import-typescript.mjs';
 
 /** Time for the rates, the connections and the charts to arrive. */
 const settleMs = 4_000;
@@ -22,8 +20,7 @@ const browser = await chromium.launch({ executablePath: findBrowser(), args: ['-
 const page = await browser.newPage({ deviceScaleFactor: 1.25 });
 page.setDefaultTimeout(120_000);
 try {
-  if (process.argv[2] !== 'manual') await showDemo();
-  if (process.argv[2] !== 'readme') await showStandIns();
+  await showDemo();
 } finally {
   await browser.close();
 }
@@ -33,7 +30,7 @@ async function showDemo() {
   const folder = mkdtempSync(join(tmpdir(), 'starling-screenshot-'));
   const env = { ...process.env, STARLING_TEST_FOLDER: folder };
   const command = (...args) => execFileSync(process.execPath, [program, ...args], { env });
-  const demo = spawn(process.execPath, [program, 'demo', '--port', '8161', ...process.argv.slice(3)], { env });
+  const demo = spawn(process.execPath, [program, 'demo', '--port', '8161', ...process.argv.slice(2)], { env });
   try {
     for await (const text of demo.stdout.iterator({ destroyOnReturn: false }))
       if (text.includes('The nodes are ready')) break;
@@ -46,10 +43,12 @@ async function showDemo() {
     command('demo', 'hang', 'database');
     await page.locator('[data-box][data-mark]').first().waitFor();
     frames.push(...(await record(folder, 'examining', 2_000)));
-    await page.locator('[data-cause=service-waiting] .victim strong').nth(2).waitFor();
+    await page.locator('[data-cause=service-waiting] .victim strong').nth(1).waitFor();
     await page.locator('[data-box][data-mark=cause]').waitFor();
     frames.push(...(await record(folder, 'cause', 5_000)));
     await save('screenshot.png', 900);
+    await page.getByRole('link', { name: 'Report' }).first().click();
+    await save('ui-incident.png', 740);
     writeFileSync(join(folder, 'frames.txt'), frames.join(''));
     const filter = 'fps=12,crop=iw:iw*0.44:0:0,split[a][b];[a]palettegen=96[p];[b][p]paletteuse=dither=none';
     const input = ['-v', 'error', '-y', '-f', 'concat', '-i', join(folder, 'frames.txt')];
@@ -74,29 +73,6 @@ async function record(folder, name, durationMs) {
   await page.waitForTimeout(durationMs);
   await session.detach();
   return times.slice(1).map((time, i) => `file ${name}-${i}.png\nduration ${Math.max(0.01, time - times[i])}\n`);
-}
-
-async function showStandIns() {
-  const { startStandIn } = await importTypeScript(join(import.meta.dirname, 'stand-in.ts'));
-  const show = async (situation, takePictures) => {
-    const standIn = await startStandIn({ nodes: 6, situation, seed: 1 });
-    await page.goto(standIn.url);
-    await takePictures().finally(() => standIn.close());
-  };
-  await show('shop-database', async () => {
-    await page.getByRole('link', { name: 'Report' }).click();
-    await save('ui-incident.png', 740);
-  });
-  await show('host', async () => {
-    await page.getByRole('link', { name: 'Metrics' }).click();
-    await page.getByRole('button', { name: '24 h' }).click();
-    await save('ui-metrics.png', 700);
-  });
-  await show('shop-leak', async () => {
-    await save('ui-overview.png', 840);
-    await page.locator('[data-cause=running-out] .item').click();
-    await save('ui-machine.png', 720);
-  });
 }
 
 async function save(name, height) {

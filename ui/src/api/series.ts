@@ -15,5 +15,8 @@ function ask<Answer>(path: string, from: string | null, fields: Record<string, s
 export const fetchSeries = (from: string | null, fields: Record<string, string>): Promise<SeriesResponse | null> =>
   ask('/v1/series/values', from, fields);
 
-export const fetchSeriesList = (from: string | null, search: string): Promise<SeriesListResponse | null> =>
-  ask('/v1/series', from, { search });
+export const fetchSeriesList = (
+  from: string | null,
+  search: string,
+  filter: string,
+): Promise<SeriesListResponse | null> => ask('/v1/series', from, { search, filter });

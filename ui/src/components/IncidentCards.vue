@@ -9,6 +9,7 @@ import {
   isOwnCheck,
   isPartOfCause,
   printable,
+  victimsBeyondTitle,
 } from '@starling/contract';
 import { type AttentionItem, victimRowsOf } from '../domain/attention.js';
 import type { Graph } from '../domain/service-graph.js';
@@ -65,7 +66,7 @@ const cards = computed(() =>
     const isSingle = view !== null && first !== undefined && others.length === 0;
     const hasCommand = isSingle && item.severity !== 'info';
     const ownChecks = (item.affected ?? []).filter((victim) => isOwnCheck(victim, first));
-    const affected = (item.affected ?? []).filter(
+    const affected = (first === undefined ? [] : victimsBeyondTitle(item.affected ?? [], first)).filter(
       (victim) => !ownChecks.includes(victim) && !isPartOfCause(victim, first),
     );
     const rows = plainRowsOf(item.findings ?? [], {
@@ -77,7 +78,7 @@ const cards = computed(() =>
     return {
       ...item,
       notes: [
-        victims.slice(0, maxVictims).some(({ text }) => text.endsWith(`: ${item.text}`)) ? '' : item.text,
+        item.text,
         item.traits.join(', '),
         ...victimRowsOf(ownChecks)
           .filter(({ text }) => !victims.some((victim) => victim.text === text))
@@ -89,7 +90,8 @@ const cards = computed(() =>
       isProbable: affected.every(({ certainty = 'certain' }) => certainty !== 'certain'),
       // The notes and the victims of a card already show what visitors get.
       reasons: rows.filter(({ type }) => type === 'why' || type === 'changed'),
-      commands: rows.filter(({ type }) => type === 'run'),
+      // A way back comes before a command that only examines. The report has both commands.
+      commands: rows.filter(({ type }) => type === 'run').slice(0, 1),
     };
   }),
 );
@@ -145,7 +147,7 @@ function open(item: AttentionItem): void {
           <span class="facts">
             <span v-for="note in card.notes" :key="note" class="secondary">{{ note }}</span>
             <span v-if="card.victims.length > 0" data-testid="affected">
-              <span class="secondary">{{ card.isProbable ? 'Probably affected' : 'Affected' }}: </span>
+              <span class="secondary">{{ card.isProbable ? 'Probably also affected' : 'Also affected' }}: </span>
               <span v-for="({ names, text }, place) in card.victims" :key="text" class="victim"
                 >{{ place > 0 ? '; ' : ''
                 }}<template v-for="(name, position) in names" :key="position"

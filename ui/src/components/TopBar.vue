@@ -72,7 +72,7 @@ const theme = computed(() => themes[page.theme]);
         >
         <IncidentLink incident="all" :aria-current="currentIf('incidents')">Incidents</IncidentLink>
         <PageLink name="metrics" :aria-current="currentIf('metrics')">Metrics</PageLink>
-        <PageLink name="network" :aria-current="currentIf('network')">Network</PageLink>
+        <PageLink v-if="!network.isOneHost.value" name="network" :aria-current="currentIf('network')">Network</PageLink>
         <PageLink name="settings" :aria-current="currentIf('settings')">Settings</PageLink>
       </nav>
       <input
@@ -106,7 +106,7 @@ const theme = computed(() => themes[page.theme]);
         <span class="secondary wide-only">view of</span>
         <strong class="name" data-testid="view-from"><NodeName :name="network.fromName.value" /></strong>
       </ChoiceMenu>
-      <template v-else-if="network.newest.value !== null || network.target.value !== ''">
+      <template v-else-if="!network.isOneHost.value && (network.newest.value !== null || network.target.value !== '')">
         <span class="secondary wide-only">view of </span>
         <strong data-testid="view-from">{{ network.fromName.value }}</strong>
       </template>

@@ -1,9 +1,26 @@
-import type { Change, SeriesResponse } from '@starling/contract';
+import type { Change, Finding, ListedSeriesMetric, SeriesResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { changesOfChart } from './chart-changes.js';
 import { chartsOf } from './machine-charts.js';
-import { changeOf, datedSeries, plotOfSeries, seriesOfChart, stackedValues } from './series-plot.js';
-import { questionOf, questionsOfChart, serviceMemory, valuesInFilter, withLabel } from './series-question.js';
+import {
+  changeOf,
+  croppedSeries,
+  datedSeries,
+  perMinute,
+  plotOfSeries,
+  seriesOfChart,
+  stackedValues,
+} from './series-plot.js';
+import {
+  addressOfQuestion,
+  questionOf,
+  questionOfAddress,
+  questionOfAlert,
+  questionsOfChart,
+  serviceMemory,
+  valuesInFilter,
+  withLabel,
+} from './series-question.js';
 
 const fromMs = Date.UTC(2027, 0, 1);
 const period = { fromMs, toMs: fromMs + 180_000 };
@@ -82,4 +99,32 @@ it('the chart of a machine asks once for each metric, and finds each of its line
   expect(seriesOfChart(chart, definitions, [datedSeries(answer, period, period.toMs)])).toEqual([
     ['write', { fromMs, stepMs: 60_000, values: [7] }],
   ]);
+});
+
+it('a chart that would be mostly empty begins at its first value', () => {
+  const startOf = (values: (number | null)[]): number =>
+    croppedSeries(datedSeries({ ...response, lines: [{ name: '', series: 1, values }] }, period, period.toMs)).period
+      .fromMs - fromMs;
+  expect([startOf([null, null, 1]), startOf([1, null, 1]), startOf([null, null, null])]).toEqual([120_000, 0, 0]);
+});
+
+it('requests by the minute keep their gaps', () => {
+  expect(perMinute(plotOf({})).lines[0]?.values).toEqual([300, null, 300]);
+});
+
+it('the metric of an application opens by service, unless its address chooses the machines', () => {
+  const listed = [{ name: 'queue_length', labels: [{ name: 'service' }] }] as ListedSeriesMetric[];
+  const addresses = [{}, addressOfQuestion(questionOf('queue_length', { by: 'machine' }))];
+  expect(addresses.map((address) => questionOfAddress('queue_length', address, listed).by)).toEqual([
+    'service',
+    'machine',
+  ]);
+});
+
+it('the alert of a replica has the chart of its service, and the alert of a machine has none', () => {
+  const chartOf = (metric: string) => questionOfAlert({ node: 'a', evidence: { metric } } as unknown as Finding);
+  expect(chartOf('queue_length{service="shop/web",starling.replica="web-1"}')).toEqual(
+    questionOf('queue_length', { by: 'service', filter: 'service="shop/web"', node: 'a' }),
+  );
+  expect(chartOf('system.memory.utilization')).toBeNull();
 });

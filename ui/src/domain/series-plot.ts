@@ -37,6 +37,21 @@ export function datedSeries(response: SeriesResponse, period: Period, readAtMs: 
   return { response, period, fromMs };
 }
 
+/** Lets the period begin at the first value, if more than a quarter of the chart would otherwise be empty. */
+export function croppedSeries(dated: DatedSeries): DatedSeries {
+  const { response, period } = dated;
+  const firstSteps = titledLines(response).map(({ values }) => values.findIndex((value) => value !== null));
+  const fromMs = dated.fromMs + 1_000 * response.stepSeconds * Math.min(...firstSteps.filter((step) => step >= 0));
+  const isLate = fromMs > (3 * period.fromMs + period.toMs) / 4 && fromMs < period.toMs;
+  return isLate ? { ...dated, period: { ...period, fromMs } } : dated;
+}
+
+/** The page of a site counts its requests by the minute, and so does the chart on that page. */
+export function perMinute({ chart, lines, ...content }: PlotContent): PlotContent {
+  const scaled = lines.map((line) => ({ ...line, values: line.values.map((value) => value && 60 * value) }));
+  return { ...content, chart: { ...chart, unit: '{request}/min' }, lines: scaled };
+}
+
 /** Returns a chart without lines, which holds the place of a chart until its answer arrives. */
 export function emptyPlot(title: string): PlotContent {
   const chart = { key: title, title, name: '', unit: '', minTop: 0, isShare: false, lines: [], causes: [] };
@@ -108,7 +123,7 @@ function chartOf({ metric }: SeriesResponse, title: string): Chart {
   // With its name, CPU time would get the unit "% of a CPU", for which the axis has no room.
   const name = metric.name === checkUp ? 'ratio' : unit === 's/s' ? '' : metric.name;
   const isShare = metric.name === checkUp || (isRatio(name, unit) && name.endsWith('utilization'));
-  return { ...emptyPlot(title).chart, name, unit, minTop: isShare ? 1 : 0 };
+  return { ...emptyPlot(title).chart, name, unit, minTop: isShare ? 1 : unit === 's/s' ? 0.001 : 0 };
 }
 
 /** Returns the upper edge of each layer of a stack. A line without a value has a gap, and adds nothing to the others. */

@@ -1,6 +1,6 @@
 /** What a chart asks the machines, and how the address of the page "Metrics" states that question. */
-import type { ListedSeriesMetric, MetricInfo } from '@starling/contract';
-import { eachSeries, groupBy } from '@starling/contract';
+import type { Finding, ListedSeriesMetric, MetricInfo } from '@starling/contract';
+import { eachSeries, groupBy, replicaLabel } from '@starling/contract';
 import type { Chart } from './machine-charts.js';
 import type { PageState } from './page-url.js';
 
@@ -19,9 +19,14 @@ export type ChartAddress = Pick<PageState, 'metric' | 'by' | 'filter' | 'on' | '
 export const serviceCpu = 'starling.service.cpu.time';
 export const serviceMemory = 'starling.service.memory.usage';
 export const checkDuration = 'starling.check.duration';
+export const siteRequests = 'starling.site.requests';
 export const checkUp = 'starling.check.up';
 
 const labelsByPrefix = { 'starling.service.': 'service', 'starling.check.': 'check', 'starling.site.': 'site' };
+
+export function isBuiltIn(metric: string): boolean {
+  return /^(?:starling|system)\./.test(metric);
+}
 
 /** The metrics of services and sites get a line for each of these. Other metrics get a line for each machine. */
 export function usualGroupingOf(metric: string): string {
@@ -30,6 +35,7 @@ export function usualGroupingOf(metric: string): string {
 
 /** A gauge of unknown meaning opens with a line for each series, and the metric of an application with a line for each service. */
 export function firstGroupingOf({ name, labels, isMeaningUnknown }: ListedSeriesMetric): string {
+  if (isBuiltIn(name)) return usualGroupingOf(name);
   if (isMeaningUnknown === true) return eachSeries;
   return labels.some((label) => label.name === 'service') ? 'service' : usualGroupingOf(name);
 }
@@ -41,11 +47,13 @@ export function questionOf(metric: string, fields: Partial<SeriesQuestion> = {})
 /** The address may have the id of a metric, such as `system.disk.io{disk.io.direction="read"}`, as released links do. */
 export function questionOfAddress(
   metricId: string,
-  { by, filter, on, statistic, combine }: ChartAddress,
+  { by, filter, on, statistic, combine }: Partial<ChartAddress>,
+  metrics: readonly ListedSeriesMetric[] = [],
 ): SeriesQuestion {
   const [, metric = '', labels = ''] = /^([^{(\s]*)(?:\{(.*)\})?/s.exec(metricId) ?? [];
+  const listed = metrics.find(({ name }) => name === metric);
   return questionOf(metric, {
-    ...(by !== null && { by }),
+    by: by ?? (listed === undefined ? usualGroupingOf(metric) : firstGroupingOf(listed)),
     filter: [labels, filter].filter(Boolean).join(','),
     node: on ?? '',
     statistic: statistic ?? 'mean',
@@ -53,10 +61,20 @@ export function questionOfAddress(
   });
 }
 
+/** Returns the chart of the series for which a rule has fired, if that series belongs to a service or a site. */
+export function questionOfAlert({ evidence, node }: Finding): SeriesQuestion | null {
+  const question = questionOfAddress(String(evidence['metric'] ?? ''), { on: node });
+  // The other built-in metrics with such labels are flags of default rules.
+  if (isBuiltIn(question.metric) && usualGroupingOf(question.metric) === 'machine') return null;
+  const by = ['service', 'site'].find((label) => valuesInFilter(question.filter, label).length > 0);
+  // The stored series have no label with the name of a replica.
+  return by === undefined ? null : { ...question, by, filter: withLabel(question.filter, replicaLabel, null) };
+}
+
 export function addressOfQuestion({ metric, by, filter, node, statistic, combine }: SeriesQuestion): ChartAddress {
   return {
     metric,
-    by: by === usualGroupingOf(metric) ? null : by,
+    by: isBuiltIn(metric) && by === usualGroupingOf(metric) ? null : by,
     filter: filter || null,
     on: node || null,
     statistic: statistic === 'max' ? statistic : null,

@@ -10,6 +10,8 @@ const graph: Graph = {
     { from: 'unit/a/container edge/proxy', to: 'unit/a/container blog/app', origin: 'learned', state: 'working' },
     { from: 'unit/a/container edge/proxy', to: 'unit/a/container shop/app', origin: 'learned', state: 'working' },
     { from: 'unit/a/container blog/app', to: 'unit/b/mysql.service', origin: 'learned', state: 'working' },
+    { from: 'unit/a/container blog/app', to: 'machine/a/', origin: 'built-in', state: 'working' },
+    { from: 'unit/a/container shop/app', to: 'machine/a/', origin: 'built-in', state: 'working' },
   ],
 };
 

@@ -17,9 +17,10 @@ export function changesOfService(
   hosts: readonly string[],
   podHosts: readonly string[] = [],
 ): Change[] {
-  const used = graph.edges.filter(({ state }) => state !== 'idle');
+  const used = usedEdgesOf(graph);
   const path = reachedFrom(ids, used);
-  const builtIn = used.filter(({ origin }) => origin === 'built-in');
+  // Every container needs its machine, which makes no container a proxy of the site.
+  const builtIn = used.filter(({ origin, to }) => origin === 'built-in' && !to.startsWith('machine/'));
   const front = reachedFrom(ids, builtIn);
   const isOfSite = ids.some((id) => id.startsWith('check/'));
   const proxies = new Set(graph.edges.flatMap(({ from, to }) => (isOfSite && front.has(to) ? from : [])));
@@ -33,6 +34,15 @@ export function changesOfService(
     if (owners.some((owner) => proxies.has(owner) || isOwnerOnPath(owner, path))) return true;
     return !isOfOtherApplication(change, path, (id) => serving.has(id)) && canConcern(change, objects, hosts, podHosts);
   });
+}
+
+/** Returns the ids of these subjects, and of all subjects that they need. */
+export function pathOf(graph: Graph, ids: readonly string[]): string[] {
+  return [...reachedFrom(ids, usedEdgesOf(graph))];
+}
+
+function usedEdgesOf({ edges }: Graph): Graph['edges'] {
+  return edges.filter(({ state }) => state !== 'idle');
 }
 
 function reachedFrom(ids: readonly string[], edges: Graph['edges']): Set<string> {

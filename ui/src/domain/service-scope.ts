@@ -1,6 +1,7 @@
 /** Finds the subjects of the graph that make up one service, and the services above and below it. */
-import { partsOfServices } from '@starling/contract';
+import { type Finding, partsOfServices } from '@starling/contract';
 import { parseSubject } from '@starling/features';
+import { questionOfAlert, valuesInFilter } from './series-question.js';
 import { type Graph, serviceNameOf } from './service-graph.js';
 
 type Subject = Graph['subjects'][number];
@@ -51,4 +52,10 @@ export function usageOf(ids: readonly string[]): { readonly services: string[]; 
   const [node = '', ...otherNodes] = new Set(running.map((subject) => subject.node));
   const services = [...new Set(running.map(({ name }) => serviceNameOf(name)))].slice(0, maxUsageNames);
   return { services, node: otherNodes.length === 0 ? node : '' };
+}
+
+/** Returns true if a rule has fired for a series whose label names one of these services. */
+export function isAlertOfService(finding: Finding, { services, node }: ReturnType<typeof usageOf>): boolean {
+  const [service = ''] = valuesInFilter(questionOfAlert(finding)?.filter ?? '', 'service');
+  return services.includes(service) && (node === '' || node === finding.node);
 }

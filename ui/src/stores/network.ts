@@ -65,6 +65,8 @@ export interface Network extends ColourMetric {
   readonly status: ComputedRef<ConnectionStatus>;
   /** Name of the node whose view is shown. */
   readonly fromName: ComputedRef<string>;
+  /** True for a network of one machine, whose pages need not say where something is. */
+  readonly isOneHost: ComputedRef<boolean>;
   /** The chosen target, by default the designated one. */
   readonly target: ComputedRef<string>;
   /** Why another node than the designated one is shown; null while that one is, or another was chosen. */
@@ -320,6 +322,7 @@ export function provideNetwork(): Network {
       }),
     ),
     fromName,
+    isOneHost: computed(() => newest.value?.nodes.size === 1),
     target,
     fallback,
     disagreement,

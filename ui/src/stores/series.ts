@@ -20,6 +20,7 @@ export interface SeriesOptions {
   readonly isOnScreen: () => boolean;
 }
 
+const maxLines = 20;
 const intervalsMs = { busy: 5_000, min: 20_000, max: 120_000, complete: 3_600_000 } as const;
 
 /** The answer has one entry for each question, and none if the shown node is too old to ask. */
@@ -45,7 +46,10 @@ export function useSeries({ questions, window, limit, isOnScreen }: SeriesOption
       const askedAtMs = pageTimeMs();
       const period = { fromMs: askedAtMs - startAgeMs, toMs: askedAtMs - endAgeMs };
       const answers = questions().map(async (question) => {
-        const response = await fetchSeries(page.from, { ...question, ...fields });
+        let response = await fetchSeries(page.from, { ...question, ...fields });
+        // A rest of one series takes the room of a line, so that series gets its name.
+        if (response?.rest?.series === 1 && limit() < maxLines)
+          response = await fetchSeries(page.from, { ...question, ...fields, limit: String(limit() + 1) });
         return response === null ? [] : datedSeries(response, period, pageTimeMs());
       });
       return (await Promise.all(answers)).flat();
@@ -54,13 +58,17 @@ export function useSeries({ questions, window, limit, isOnScreen }: SeriesOption
 }
 
 /** @param search returns the words that the metrics must match, or null if no list is wanted */
-export function useMetricList(search: () => string | null): Poll<Pick<SeriesListResponse, 'metrics' | 'hasMore'>> {
+export function useMetricList(
+  search: () => string | null,
+  filter: () => string = () => '',
+): Poll<Pick<SeriesListResponse, 'metrics' | 'hasMore'>> {
   const page = usePage();
   return useQuestions({
-    wanted: () => JSON.stringify(search()),
+    wanted: () => JSON.stringify([search(), filter()]),
     count: () => Number(search() !== null),
     isOnScreen: () => true,
     intervalMs: ({ metrics }) => (metrics.length === 0 ? intervalsMs.min : intervalsMs.max),
-    request: async () => (await fetchSeriesList(page.from, search() ?? '')) ?? { metrics: [], hasMore: false },
+    request: async () =>
+      (await fetchSeriesList(page.from, search() ?? '', filter())) ?? { metrics: [], hasMore: false },
   });
 }

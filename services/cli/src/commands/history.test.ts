@@ -1,7 +1,7 @@
 import type { HistoryResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { readSince } from '../time-flags.js';
-import { csvCell, formatCsv, formatHistory, listEvents } from './history.js';
+import { askByService, csvCell, formatCsv, formatHistory, listEvents } from './history.js';
 
 const cpu = { name: 'system.cpu.utilization', attributes: {}, unit: '1', type: 'gauge' as const, slow: false };
 const answer: HistoryResponse = {
@@ -66,3 +66,11 @@ it.each([
   ['-1', `"'-1"`],
   ['a="b"', '"a=""b"""'],
 ])('keeps %s a text in CSV', (text, cell) => expect(csvCell(text)).toBe(cell));
+
+it.each([
+  ['shop/web', 'service'],
+  ['', 'machine'],
+])('a metric whose service is %j gets a line for each %s', async (name, grouping) => {
+  const ask = async (_: string, { by = 'machine' }) => ({ by, lines: [{ name }] });
+  expect((await askByService({ ask } as never, { metric: 'queue_length' })).by).toBe(grouping);
+});

@@ -88,13 +88,21 @@ export const history = defineCommand({
       printResult(json, answer, formatSeriesList(answer));
     } else if (shapesChart || filter !== undefined) printSeries(await askMachines(), flags);
     else {
-      const answer = await readReplicated(api, { node, metric, from }, askMachines);
+      const answer = await readReplicated(api, { node, metric, from }, () =>
+        json || csv ? askMachines() : askByService(api, request),
+      );
       if ('lines' in answer) printSeries(answer, flags);
       else printResult(json, answer, csv ? formatCsv(answer, trim) : formatHistory(answer, process.stdout.columns));
     }
     return commandExitCodes.done;
   },
 });
+
+/** The metric of an application gets a line for each service, and any other metric a line for each machine. */
+export async function askByService(api: ApiClient, request: { metric: string }): Promise<SeriesResponse> {
+  const answer = await api.ask('getSeries', { ...request, by: 'service' });
+  return answer.lines.every(({ name }) => name !== '') ? answer : api.ask('getSeries', request);
+}
 
 /** @throws UsageError */
 function readCombination(text: string | undefined): 'sum' | 'mean' | undefined {

@@ -3,7 +3,7 @@ import {
   describeMessageOf,
   describeSummarySpan,
   formatLocalPeriod,
-  linesOfEntry,
+  titleOfEntry,
   printable,
   readSpan,
   type SummaryEntry,
@@ -55,16 +55,18 @@ export function formatSummary(answer: SummaryResponse): string {
   const notes = [...answer.caveats, ...(hasGap ? ['Another node may know more: ask it with --from.'] : [])];
   return [
     `${summarySentenceOf(answer)}\n${describeSummarySpan(answer)}\n`,
-    ...(answer.entries.length === 0 ? [] : [formatTable(answer.entries.flatMap(rowsOf))]),
+    ...(answer.entries.length === 0 ? [] : [formatTable(answer.entries.map(rowOf))]),
     ...(notes.length === 0 ? [] : [`${notes.map(printable).join('\n')}\n`]),
   ].join('\n');
 }
 
-function rowsOf(entry: SummaryEntry): string[][] {
+function rowOf(entry: SummaryEntry): string[] {
   const { type, incident } = entry;
-  const { title, harm } = linesOfEntry(entry);
   const word = type === 'incident' ? (incident?.severity ?? type) : typeWords[type];
   const details = incident === undefined ? '' : ` [${describeMessageOf(entry)}, ${incident.id}]`;
-  const row = [formatLocalPeriod(entry), coloured(type === 'gap' ? 'unknown' : word, word), printable(title + details)];
-  return harm === '' ? [row] : [row, ['', '', printable(harm)]];
+  return [
+    formatLocalPeriod(entry),
+    coloured(type === 'gap' ? 'unknown' : word, word),
+    printable(titleOfEntry(entry) + details),
+  ];
 }

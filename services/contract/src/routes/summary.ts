@@ -32,9 +32,10 @@ const entry = object(
       },
       ['title'],
     ),
+    isBeforeStart: { type: 'boolean', description: 'True for a gap that ends with the first start of the node' },
     namespaces: { type: 'array', items: { type: 'string' }, description: 'The Kubernetes namespaces that it concerns' },
   },
-  ['end', 'incident', 'namespaces'],
+  ['end', 'incident', 'isBeforeStart', 'namespaces'],
 );
 
 export const getSummary = {

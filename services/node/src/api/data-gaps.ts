@@ -6,6 +6,8 @@ import { dayMs } from './time-query.js';
 export interface Gap extends Span {
   /** True if the node has a record of its stop and its start. Otherwise it only lacks values. */
   readonly isOutage: boolean;
+  /** True if the gap ends with the first start of the node. */
+  readonly isBeforeStart?: boolean;
 }
 
 /** The resolutions of the history, each with the ages for which it is the finest. */
@@ -63,7 +65,8 @@ function outagesIn(events: readonly TimelineEvent[]): Gap[] {
     const atMs = Date.parse(time);
     if (type === 'left' || type === 'failed') stoppedAtMs ??= atMs;
     else if (stoppedAtMs !== null) outages.push({ fromMs: stoppedAtMs, toMs: atMs, isOutage: true });
-    else if (type === 'joined' && !hasStarted) outages.push({ fromMs: 0, toMs: atMs, isOutage: false });
+    else if (type === 'joined' && !hasStarted)
+      outages.push({ fromMs: 0, toMs: atMs, isOutage: false, isBeforeStart: true });
     if (type !== 'joined' && type !== 'recovered') continue;
     stoppedAtMs = null;
     hasStarted = true;
@@ -81,6 +84,7 @@ function merge(gaps: readonly Gap[]): Gap[] {
         fromMs: last.fromMs,
         toMs: Math.max(last.toMs, gap.toMs),
         isOutage: last.isOutage || gap.isOutage,
+        isBeforeStart: (gap.toMs > last.toMs ? gap : last).isBeforeStart === true,
       };
   }
   return merged;

@@ -16,7 +16,7 @@ import {
 import { describeIncident, headlineOfIncident, incidentLimits, kindOf } from '@starling/features';
 import type { Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from '../network-reader.js';
-import { findGaps } from './data-gaps.js';
+import { findGaps, type Gap } from './data-gaps.js';
 import { dayMs, readQueryTime } from './time-query.js';
 
 const maxEntriesOfType = 1_000;
@@ -59,14 +59,7 @@ export function summaryHandlers(
       );
       const journal = await listChanges?.({ params: {}, query: { from } });
       const all: SummaryEntry[] = [
-        ...gaps.map((gap) => ({
-          type: 'gap' as const,
-          start: new Date(gap.fromMs).toISOString(),
-          end: new Date(gap.toMs).toISOString(),
-          text: printable(
-            `${gap.isOutage ? `Starling was not running on ${asOf.name}` : `${asOf.name} has no data`}, so incidents may be missing`,
-          ),
-        })),
+        ...gaps.map((gap) => entryOfGap(gap, asOf.name, toMs)),
         ...(journal?.changes ?? []).filter(({ time }) => time <= to).map(entryOfChange),
         ...events.filter(({ time }) => time <= to).map(entryOfEvent),
         ...incidents.map(entryOfIncident),
@@ -93,6 +86,14 @@ export function summaryHandlers(
 /** An event with `conditions` is the start or the end of an incident, which has its own entry. */
 function isPresenceEvent({ type, conditions }: TimelineEvent): boolean {
   return presenceTypes.has(type) && conditions === undefined;
+}
+
+function entryOfGap({ fromMs, toMs, isOutage, isBeforeStart }: Gap, name: string, spanEndMs: number): SummaryEntry {
+  const entry = { type: 'gap', start: new Date(fromMs).toISOString(), end: new Date(toMs).toISOString() } as const;
+  if (isBeforeStart === true && toMs < spanEndMs)
+    return { ...entry, isBeforeStart, text: printable(`Starling had not started on ${name} yet`) };
+  const lack = isOutage ? `Starling was not running on ${name}` : `${name} has no data`;
+  return { ...entry, text: printable(`${lack}, so incidents may be missing`) };
 }
 
 function entryOfEvent({ time, text }: TimelineEvent): SummaryEntry {

@@ -6,6 +6,7 @@ import { outcomeLabels } from '@starling/features';
 import { formatCount, formatDateTime } from '../../domain/format.js';
 import { nameOf } from '../../domain/network-view.js';
 import { isOfProbes } from '../../domain/report-charts.js';
+import { questionOfAlert } from '../../domain/series-question.js';
 import { useNetwork } from '../../stores/network.js';
 import { usePage } from '../../stores/page.js';
 import { useReport } from '../../stores/report.js';
@@ -69,6 +70,7 @@ const shown = computed(() => {
     dated: { ...cause, fromMs: pageMsOf(cause.start), untilMs: cause.end === null ? null : pageMsOf(cause.end) },
   };
 });
+const isOfSeries = computed(() => shown.value !== null && questionOfAlert(shown.value.cause.finding) !== null);
 const isOfService = computed(() => /^(?:unit|port|workload)\//.test(shown.value?.cause.finding.about ?? ''));
 </script>
 
@@ -114,6 +116,7 @@ const isOfService = computed(() => /^(?:unit|port|workload)\//.test(shown.value?
           <dd :class="{ long: value.length > 22 }">{{ value }}</dd>
         </div>
       </dl>
+      <IncidentUsage v-if="isOfSeries" :key="`series ${shown.cause.outcome}`" :incident="shown.dated" />
       <ReportAxis :report="shown.report" :now-ms="shown.nowMs" :page-ms-of="shown.pageMsOf" />
       <ReportFindings :report="shown.report" :page-ms-of="shown.pageMsOf" @changed="refresh" />
       <ReportCharts :report="shown.report" :charts="shown.charts" :now-ms="shown.nowMs" :page-ms-of="shown.pageMsOf" />
@@ -123,7 +126,7 @@ const isOfService = computed(() => /^(?:unit|port|workload)\//.test(shown.value?
         :incident="shown.dated"
         :node="shown.machine"
       />
-      <IncidentUsage v-if="isOfService" :key="`usage ${shown.cause.outcome}`" :incident="shown.dated" />
+      <IncidentUsage v-if="isOfService && !isOfSeries" :key="`usage ${shown.cause.outcome}`" :incident="shown.dated" />
     </div>
   </IncidentFrame>
 </template>

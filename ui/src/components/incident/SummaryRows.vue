@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The entries of a summary in one list: incidents, changes, machines that came or went, and times without data. */
-import { describeMessageOf, formatLocalPeriod, linesOfEntry, printable, type SummaryEntry } from '@starling/contract';
+import { describeMessageOf, formatLocalPeriod, printable, type SummaryEntry, titleOfEntry } from '@starling/contract';
 import SeverityIcon from '../SeverityIcon.vue';
 import IncidentLink from './IncidentLink.vue';
 
@@ -25,10 +25,9 @@ const wordOf = ({ type, incident }: SummaryEntry): string =>
       </span>
       <span class="what">
         <IncidentLink v-if="entry.incident" :incident="entry.incident.id">{{
-          printable(linesOfEntry(entry).title)
+          printable(titleOfEntry(entry))
         }}</IncidentLink>
         <template v-else>{{ printable(entry.text) }}</template>
-        <span v-if="linesOfEntry(entry).harm" class="secondary"><br />{{ printable(linesOfEntry(entry).harm) }}</span>
       </span>
       <span class="message secondary">{{ describeMessageOf(entry) }}</span>
     </li>

@@ -53,7 +53,7 @@ const shortcuts = computed(() =>
 const question = computed(() => {
   const isListed = list.answer.value !== null || list.error.value !== null;
   const metric = page.metric ?? (isListed ? (shortcuts.value[0] ?? machineCpu) : null);
-  return metric === null ? null : questionOfAddress(metric, page.chart);
+  return metric === null ? null : questionOfAddress(metric, page.chart, metrics.value);
 });
 const title = computed(() => {
   const name = question.value?.metric ?? '';
@@ -87,7 +87,7 @@ onMounted(() => scrollTo(0, 0));
       :question="question"
       :time-window="timeWindow"
       :changes-of="changesOf"
-      :threshold="preview?.threshold"
+      :threshold-of="() => preview?.threshold"
       :spans="preview?.spans"
       is-large
       @zoom="page.zoom = $event"

@@ -8,6 +8,7 @@ import { nameOf, selectorOfNode } from '../../domain/network-view.js';
 import {
   firstGroupingOf,
   groupingOfLabel,
+  isBuiltIn,
   questionOf,
   type SeriesQuestion,
   usualGroupingOf,
@@ -31,7 +32,9 @@ const shortNameOf = (label: string): string => printable(label.replace(/^.*\./, 
 /** Services and sites come first, then the user's own metrics, and then the metrics of the machines. */
 const metricChoices = computed(() => {
   const ofServices = props.metrics.filter(({ name }) => usualGroupingOf(name) !== 'machine');
-  const others = groupMetrics(props.metrics.filter((metric) => !ofServices.includes(metric)));
+  // A built-in metric without a title only feeds a default rule. The search still finds such a metric.
+  const titled = props.metrics.filter(({ name, title }) => title !== name || !isBuiltIn(name));
+  const others = groupMetrics(titled.filter((metric) => !ofServices.includes(metric)));
   return [...ofServices, ...others.flatMap(({ metrics }) => metrics)].map(({ name, title, unit }) => ({
     value: name,
     text: printable(title),
@@ -43,10 +46,7 @@ const labels = computed(() => listed.value?.labels ?? []);
 const combination = computed(() => props.question.combine || (listed.value?.combine ?? ''));
 /** Starling knows how its own metrics combine, and a line of one series combines nothing. */
 const offersCombination = computed(
-  () =>
-    !/^(?:starling|system)\./.test(props.question.metric) &&
-    props.question.by !== eachSeries &&
-    (listed.value?.series ?? 0) > 1,
+  () => !isBuiltIn(props.question.metric) && props.question.by !== eachSeries && (listed.value?.series ?? 0) > 1,
 );
 const groupings = computed(() => [
   { value: 'machine', text: 'machine' },

@@ -9,11 +9,12 @@ import { useElementVisibility } from '@vueuse/core';
 import { ticksOf } from '../../domain/chart-changes.js';
 import type { PlotBand } from '../../domain/chart-content.js';
 import { formatQuantity, formatSince } from '../../domain/format.js';
-import { emptyPlot, plotOfSeries, summarize } from '../../domain/series-plot.js';
-import { addressOfQuestion, type SeriesQuestion } from '../../domain/series-question.js';
+import { croppedSeries, emptyPlot, perMinute, plotOfSeries, summarize } from '../../domain/series-plot.js';
+import { addressOfQuestion, type SeriesQuestion, siteRequests } from '../../domain/series-question.js';
 import type { Period } from '../../domain/view-history.js';
 import { pageTimeMs } from '../../stores/clock.js';
 import type { HistoryWindow } from '../../stores/machine-history.js';
+import { usePage } from '../../stores/page.js';
 import { tooOldText, useSeries } from '../../stores/series.js';
 import ChangeList from '../machine/ChangeList.vue';
 import ChartCard from '../machine/ChartCard.vue';
@@ -28,7 +29,7 @@ const props = defineProps<{
   /** Periods to shade, such as incidents. */
   bands?: readonly PlotBand[] | undefined;
   /** The limit of a rule, in the unit of the answer, and the periods in which that rule would have fired. */
-  threshold?: number | null | undefined;
+  thresholdOf?: ((response: SeriesResponse) => number | null | undefined) | undefined;
   spans?: readonly Period[] | undefined;
   isLarge?: boolean;
   /** The chart takes no room if all machines have answered, and none has a value. */
@@ -42,6 +43,7 @@ defineSlots<{
 }>();
 
 const limits = { small: 5, large: 10, most: 20 } as const;
+const page = usePage();
 const showsMost = ref(false);
 const isOnScreen = useElementVisibility(useTemplateRef<HTMLElement>('root'));
 const { answer, error } = useSeries({
@@ -55,11 +57,14 @@ const dated = computed(() => answer.value?.[0] ?? null);
 const content = computed(() => {
   if (dated.value === null) return emptyPlot(props.title);
   const spans = (props.spans ?? []).map((span) => ({ ...span, colour: '--suspect', label: '' }));
-  return plotOfSeries(dated.value, props.title, {
-    threshold: props.threshold ?? null,
+  const hasChosenTime = page.range !== null || page.zoom !== null;
+  const plot = plotOfSeries(hasChosenTime ? dated.value : croppedSeries(dated.value), props.title, {
+    threshold: props.thresholdOf?.(dated.value.response) ?? null,
     bands: [...(props.bands ?? []), ...spans],
     ticks: ticksOf(props.changesOf?.(dated.value.response) ?? []),
   });
+  const isOfSitePage = props.question.metric === siteRequests && !props.isLarge && plot.thresholds.length === 0;
+  return isOfSitePage ? perMinute(plot) : plot;
 });
 const missing = computed(() => (dated.value ? describeFlaws(dated.value.response) : []));
 const isAbsent = computed(

@@ -1,12 +1,21 @@
 <script setup lang="ts">
 /** The past of one service, with its own changes and incidents: what its visitors got, and what it used. */
 import { computed, ref } from 'vue';
-import { type Change, type CheckInfo } from '@starling/contract';
+import { type Change, type CheckInfo, printable } from '@starling/contract';
 import type { PlotBand } from '../../domain/chart-content.js';
-import { checkDuration, checkUp, filterOf, questionOf } from '../../domain/series-question.js';
+import {
+  checkDuration,
+  checkUp,
+  filterOf,
+  firstGroupingOf,
+  isBuiltIn,
+  questionOf,
+  siteRequests,
+} from '../../domain/series-question.js';
 import type { ChartRange } from '../../domain/series.js';
 import type { HistoryWindow } from '../../stores/machine-history.js';
 import { usePage } from '../../stores/page.js';
+import { useMetricList } from '../../stores/series.js';
 import RangeBar from '../metrics/RangeBar.vue';
 import SeriesChart from '../metrics/SeriesChart.vue';
 import UsageCharts from '../metrics/UsageCharts.vue';
@@ -35,12 +44,27 @@ const ofChecks = computed(() => {
     { title: 'Response time', question: questionOf(checkDuration, { filter, by }), isOptional: false },
     { title: 'Passed probes', question: questionOf(checkUp, { filter, by }), isOptional: false },
   ];
-  const requests = questionOf('starling.site.requests', { filter: filterOf('site', sites) });
+  const requests = questionOf(siteRequests, { filter: filterOf('site', sites) });
   return [
     ...(names.length === 0 ? [] : ofProbes),
     ...(sites.length === 0 ? [] : [{ title: 'Real requests', question: requests, isOptional: true }]),
   ];
 });
+
+/** The page "Metrics" has the further metrics of an application. */
+const maxOwnMetrics = 4;
+const serviceFilter = (): string => filterOf('service', props.services);
+const ownMetrics = useMetricList(() => (props.services.length === 1 ? '' : null), serviceFilter).answer;
+const ofApplication = computed(() =>
+  (props.services.length === 1 ? (ownMetrics.value?.metrics ?? []) : [])
+    .filter(({ name }) => !isBuiltIn(name))
+    .slice(0, maxOwnMetrics)
+    .map((metric) => ({
+      title: printable(metric.title),
+      question: questionOf(metric.name, { by: firstGroupingOf(metric), filter: serviceFilter(), node: props.node }),
+      isOptional: true,
+    })),
+);
 </script>
 
 <template>
@@ -48,7 +72,7 @@ const ofChecks = computed(() => {
     <RangeBar :range="range" class="range" />
     <div class="chart-grid">
       <SeriesChart
-        v-for="{ title, question, isOptional } in ofChecks"
+        v-for="{ title, question, isOptional } in [...ofChecks, ...ofApplication]"
         :key="title"
         v-model:cursor-ms="cursorMs"
         :title="title"

@@ -4,6 +4,7 @@ import { computed, ref } from 'vue';
 import { availabilityText } from '../../domain/check-rows.js';
 import { formatCount } from '../../domain/format.js';
 import { cpuText, isOwnService, memoryText, pageOfRow, type ServiceRow } from '../../domain/service-rows.js';
+import { useNetwork } from '../../stores/network.js';
 import SeverityIcon from '../SeverityIcon.vue';
 import MinuteStrip from './MinuteStrip.vue';
 import ServiceLink from './ServiceLink.vue';
@@ -14,6 +15,7 @@ const firstRows = 15;
 const moreRows = 100;
 const usageColumns = { cpuCores: 'CPU', memoryBytes: 'Memory' } as const;
 
+const { isOneHost } = useNetwork();
 const rowLimit = ref(firstRows);
 const showsOwn = ref(false);
 const sortColumn = ref<keyof typeof usageColumns | null>(null);
@@ -53,7 +55,7 @@ const measured = computed(() =>
       <thead class="small secondary">
         <tr>
           <th scope="col">Name</th>
-          <th scope="col" class="place">Where</th>
+          <th v-if="!isOneHost" scope="col" class="place">Where</th>
           <th scope="col" class="strip">Last 30 minutes</th>
           <th v-if="hasUptime" scope="col" class="uptime" title="In the last 30 days">Uptime</th>
           <th scope="col">Now</th>
@@ -84,13 +86,13 @@ const measured = computed(() =>
               <ServiceLink class="name" :service="pageOfRow(row)">{{ row.name }}</ServiceLink>
             </span>
           </th>
-          <td class="place secondary">{{ row.place }}</td>
+          <td v-if="!isOneHost" class="place secondary">{{ row.place }}</td>
           <td class="strip"><MinuteStrip :strip="row.strip" /></td>
           <td v-if="hasUptime" class="uptime">
             {{ row.check?.history ? availabilityText(row.check.history.month.availability) : '' }}
           </td>
           <td class="now" :class="row.tone === 'critical' || row.tone === 'warning' ? row.tone : 'secondary'">
-            {{ row.now }}
+            <span :title="row.now">{{ row.now }}</span>
           </td>
           <td v-if="measured.includes('cpuCores')" class="figure cpu">{{ cpuText(row.cpuCores) }}</td>
           <td v-if="measured.includes('memoryBytes')" class="figure memory">{{ memoryText(row.memoryBytes) }}</td>
@@ -149,6 +151,12 @@ tbody tr {
 }
 .name:hover {
   color: var(--accent);
+}
+.now span {
+  display: -webkit-box;
+  overflow: hidden;
+  -webkit-box-orient: vertical;
+  -webkit-line-clamp: 2;
 }
 .now:is(.critical, .warning) {
   font-weight: 600;

@@ -3,10 +3,10 @@
 import { computed } from 'vue';
 import { allWorkloadsOf, describeFinding, type Finding, isOnlyLead, printable } from '@starling/contract';
 import { isCheckOf, titleOfCheck } from '../../domain/check-rows.js';
-import { changesOfService } from '../../domain/service-changes.js';
+import { changesOfService, pathOf } from '../../domain/service-changes.js';
 import { serviceNameOf } from '../../domain/service-graph.js';
 import { nameOf, selectorOfNode } from '../../domain/network-view.js';
-import { isService, pageNameOf, scopeOf, usageOf } from '../../domain/service-scope.js';
+import { isAlertOfService, isService, pageNameOf, scopeOf, usageOf } from '../../domain/service-scope.js';
 import { useRecentChanges } from '../../stores/changes.js';
 import { useChartWindow } from '../../stores/chart-window.js';
 import { emptyGraph } from '../../stores/graph.js';
@@ -85,7 +85,11 @@ const title = computed(() => {
     (type === 'port' ? `port ${ownName}` : serviceNameOf(ownName));
   return printable(node === '' ? program : `${program} on ${machines.value[0]?.name ?? 'an unknown machine'}`);
 });
-const usage = computed(() => usageOf([id, ...scope.value.members.map((member) => member.id)]));
+const ownIds = computed(() => [id, ...scope.value.members.map((member) => member.id)]);
+/** A site uses the CPU and the memory of all services on its path. */
+const usage = computed(() =>
+  usageOf(type === 'check' ? pathOf(graph.value ?? emptyGraph, ownIds.value) : ownIds.value),
+);
 /** A built-in check has no series. At a past moment, only the name of a check is known. */
 const chartedChecks = computed(() => {
   if (type === 'check' && page.pastMs !== null) return [{ name: ownName }];
@@ -107,8 +111,8 @@ const isKnown = computed(
 );
 
 const isOwn = (finding: Finding): boolean =>
-  finding.about === id ||
-  scope.value.members.some((member) => member.id === finding.about) ||
+  ownIds.value.includes(finding.about ?? '') ||
+  (type !== 'check' && isAlertOfService(finding, usage.value)) ||
   checks.value.some((check) => isCheckOf(check, finding));
 const findings = computed(() => network.presentFindings.value.filter(isOwn));
 const causes = computed(() => {
@@ -137,10 +141,9 @@ const bands = computed(() => {
     }));
 });
 const changes = computed(() => {
-  const ids = [id, ...scope.value.members.map((member) => member.id)];
   const hosts = machines.value.map((machine) => machine.id);
   const podHosts = (pods.value?.pods ?? []).flatMap(({ machine }) => nodeIds.value.get(machine) ?? []);
-  return changesOfService(allChanges.value, graph.value ?? emptyGraph, ids, hosts, podHosts);
+  return changesOfService(allChanges.value, graph.value ?? emptyGraph, ownIds.value, hosts, podHosts);
 });
 /** A silence selects a check by its name, and a service of a machine by the ids that its findings have or would have. */
 const selectors = computed(() => {
@@ -213,7 +216,7 @@ const selectors = computed(() => {
         <div class="page-column">
           <section v-if="hasEntrances || neighbours.length > 0" class="panel padded" data-testid="neighbours">
             <template v-if="hasEntrances">
-              <h2>Entrances</h2>
+              <h2>Sites</h2>
               <p class="neighbours">
                 <span v-for="{ name: entrance, state } in entrances" :key="entrance">
                   <ServiceLink :service="entrance">{{ printable(entrance) }}</ServiceLink>

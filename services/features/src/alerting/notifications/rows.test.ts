@@ -46,7 +46,7 @@ it('a crashing service has the four rows, and none repeats the title', () => {
   ]);
 });
 
-it('a lead in the title adds only its evidence, and a change in the title is not said again', () => {
+it('a figure stands in the sentence of its lead, and a wait or a change in the title is not said again', () => {
   const errors = { type: 'errors', title: 'db logs new errors', text: 'db logs new errors, 40 a minute: "full"' };
   const change = {
     type: 'change',
@@ -55,7 +55,8 @@ it('a lead in the title adds only its evidence, and a change in the title is not
   };
   const below = (...leads: NonNullable<Finding['leads']>): string[] =>
     bodyOf([{ finding: { ...shop, leads }, status: 'begun' }]).slice(1);
-  expect(below(errors, { ...change, type: 'earlier-change' })).toEqual(['Evidence: 40 a minute: "full"', change.text]);
+  expect(below(errors, { ...change, type: 'earlier-change' })).toEqual([`Lead: ${errors.text}`, change.text]);
+  expect(below({ type: 'wait', title: 'db hangs', text: 'db hangs (up to 19 s)' })).toEqual([]);
   expect(below(change, errors)).toEqual([`Lead: ${errors.text}`]);
 });
 

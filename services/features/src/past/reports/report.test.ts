@@ -260,7 +260,6 @@ it('a report says once that the database waits, and has no figure that only says
   expect([report.title, ...(report.overview ?? []).map(({ text }) => text)]).toEqual([
     `shop is down; ${title}`,
     'HTTP status 500',
-    'Evidence: up to 19 s',
     'Try first, on b',
   ]);
   expect(JSON.stringify(report.evidence)).not.toContain('waiting');

@@ -10,7 +10,6 @@
  *     shop is down; postgresql on db-1 keeps its clients waiting
  *     1. postgresql on db-1 keeps its clients waiting (up to 77 s)
  *     2. app on web-1 logs new errors, 30 a minute: "the query has timed out"
- *     Path: haproxy → app → pgbouncer → postgresql
  *
  * When a site fails, the other services of its machines are examined too (other-services.ts). One sample a minute supplies
  * the baseline, which takes no wait from below a symptom (usual-waits.ts). That sample also finds a stuck or frozen client
