@@ -94,6 +94,15 @@ it('a counter rises evenly, and neither a restart nor a new replica makes it jum
   expect(values()['errors_total{service="shop/web"}']).toBe(1);
 });
 
+it('a rule sees a first failure whole, and not a fraction of that failure', async () => {
+  pages = { a: 'errors_total 0\n' };
+  await rounds([target('a')], 2);
+  pages = { a: 'errors_total 1\n' };
+  await applications.scrape([target('a')]);
+  time.monotonicMs += 3_000;
+  expect(applications.readings()).toMatchObject([{ value: 1 }]);
+});
+
 it('a replica whose page returns after ten minutes causes no spike', async () => {
   const targets = [target('a'), target('b')];
   pages = { a: 'orders_total 0\n', b: 'orders_total 0\n' };

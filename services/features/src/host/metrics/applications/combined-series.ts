@@ -66,7 +66,8 @@ export class CombinedSeries {
   /** Returns the value of all replicas together. A gauge of unknown meaning gives the sum, on which stored rules rely. */
   read(reader: Reader, nowMs: number): number | undefined {
     if (this.#total === null) return this.#combineGauges();
-    return this.#awaitingZero?.delete(reader) === true ? 0 : this.#total.valueAt(nowMs);
+    if (this.#awaitingZero?.delete(reader) === true) return 0;
+    return reader === 'rules' ? this.#total.promptValueAt(nowMs) : this.#total.valueAt(nowMs);
   }
 
   readReplicas(nowMs: number): readonly ReplicaValue[] {

@@ -14,6 +14,9 @@ export class RisingTotal {
   #isKnown = true;
   /** False while all pages were first pages, which tell nothing about a rate. */
   #hasBegun = false;
+  /** The total before the last round, and whether the round before the last round had no events. */
+  #earlierTotal = 0;
+  #followsRest = true;
 
   constructor(nowMs: number) {
     this.#knownAtMs = nowMs - scrapeIntervalMs;
@@ -25,6 +28,12 @@ export class RisingTotal {
     return this.#from + (this.#total - this.#from) * progress;
   }
 
+  /** Shows the first events after a rest at once, so that the message of a rule does not speak of 0.24 failures. */
+  promptValueAt(nowMs: number): number | undefined {
+    const value = this.valueAt(nowMs);
+    return value === undefined ? undefined : Math.max(value, this.#followsRest ? this.#total : this.#earlierTotal);
+  }
+
   /**
    * Adds the increases of one round. NaN stands for an unknown increase, and `spanMs` is the time that an increase covers.
    * @param isWhole false if the round lacks a replica
@@ -32,6 +41,8 @@ export class RisingTotal {
   add(increases: readonly { value: number; spanMs?: number }[], isWhole: boolean, nowMs: number): void {
     const openMs = nowMs - this.#knownAtMs;
     const shown = openMs < 1.5 * scrapeIntervalMs ? this.valueAt(nowMs) : undefined;
+    this.#followsRest = this.#total === this.#earlierTotal && this.#isKnown;
+    this.#earlierTotal = this.#total;
     let lastInterval = 0;
     for (const { value, spanMs = 0 } of increases) {
       if (Number.isNaN(value)) continue;
