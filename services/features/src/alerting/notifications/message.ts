@@ -165,7 +165,7 @@ export function sentenceOf(item: MessageItem, now: Date): string {
     return `${describeAcknowledgement(finding.acknowledged)}: ${sentence}`;
   const remark = remarkOf(item);
   if (status === 'begun') return remark === undefined ? sentence : `${sentence}. ${remark}`;
-  if (remark === undefined) return `Resolved: ${recoveryOf(item, now)}`;
+  if (remark === undefined) return `Resolved: ${recoveryOf(item, now, harmOfSuspect(item))}`;
   if (isRemovedMachine(item)) return `No longer watched: ${describeRemoval(finding)}`;
   if (note !== 'missed') return `${remark}: ${sentence}`;
   if (item.endNote !== undefined)
@@ -181,13 +181,20 @@ function newsBelowTitleOf(item: MessageItem, now: Date): string | null {
   if (note === 'acknowledged' && finding.acknowledged) return describeAcknowledgement(finding.acknowledged);
   if (isRemovedMachine(item)) return describeRemoval(finding);
   if (note === 'missed' || note === 'welcome') return sentenceOf(item, now);
-  return status === 'ended' ? (remarkOf(item) ?? recoveryOf(item, now)) : null;
+  return status === 'ended' ? (remarkOf(item) ?? recoveryOf(item, now, finding.harm)) : null;
+}
+
+/** The end of a witnessed cause may say what the alert could not, such as why a machine was missing. */
+function pastCauseRowsOf(item: MessageItem, now: Date): IncidentRow[] {
+  const { finding, status } = item;
+  const followsHarm = status === 'ended' && finding.harm !== undefined && remarkOf(item) === undefined;
+  return followsHarm && !isOnlyLead(finding) ? [{ type: 'why', text: recoveryOf(item, now, undefined) }] : [];
 }
 
 /** Returns the whole body of a message about one problem. */
 function rowsBelowTitleOf(item: MessageItem, now: Date, title: string): IncidentRow[] {
   const news = newsBelowTitleOf(item, now);
-  if (news !== null) return [{ type: 'visitors', text: news }, ...rowsOf(item)];
+  if (news !== null) return [{ type: 'visitors', text: news }, ...pastCauseRowsOf(item, now), ...rowsOf(item)];
   const { finding, zone } = item;
   const [first, ...rest] = rowsOf(item, title, describeStart(finding.harm ?? finding, now.toISOString()));
   // Some receivers reject a message without a body.
@@ -203,10 +210,14 @@ function rowsBelowTitleOf(item: MessageItem, now: Date, title: string): Incident
   return [opening, ...rest.filter(isEarly), ...zoneRows, ...rest.filter((row) => !isEarly(row))];
 }
 
-function recoveryOf(item: MessageItem, now: Date): string {
+/** A lead that was listed only for the sake of its harm ends with that harm, so only the harm is known to have recovered. */
+function harmOfSuspect({ finding }: MessageItem): Harm | undefined {
+  return isOnlyLead(finding) && finding.suspicion !== undefined ? finding.harm : undefined;
+}
+
+/** @param harm the harm whose recovery stands in place of the recovery of the item's own finding */
+function recoveryOf(item: MessageItem, now: Date, harm: Harm | undefined): string {
   const { finding, isPeak } = item;
-  // A lead that was listed only for the sake of its harm ends with that harm, so only the harm is known to have recovered.
-  const harm = isOnlyLead(finding) && finding.suspicion !== undefined ? finding.harm : undefined;
   const { durationSeconds } = harm ?? item;
   return describeRecovery(harm ?? finding, {
     place: harm === undefined ? placeOf(item) : '',

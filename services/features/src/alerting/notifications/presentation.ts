@@ -94,7 +94,7 @@ export function chatTextOf(message: Notification, context: MessageContext, forma
   const { escape = String, emphasize = String, formatLink = plainLinkOf } = format;
   const closing = [
     ...(format.hasButtons === true && buttons.length > 0 ? [] : links.map(formatLink)),
-    footerOf(context),
+    ...footerOf(context),
   ];
   return fitLines(message, context, format, [emphasize(escape(title))], closing).join('\n');
 }
@@ -117,8 +117,9 @@ export function asMarkdownCode(command: string): string | null {
   return /`|<[!@#\w]/.test(command) ? null : `\`${command}\``;
 }
 
-export function footerOf({ cluster }: MessageContext): string {
-  return `Starling network ${cluster}`;
+/** Returns the line that names the network. The default name tells a reader nothing, and gets no line. */
+export function footerOf({ cluster }: MessageContext): string[] {
+  return cluster === 'starling' ? [] : [`Starling network ${cluster}`];
 }
 
 /** Gives the problems the room that the opening and the closing lines leave. */

@@ -46,6 +46,21 @@ it('a crashing service has the four rows, and none repeats the title', () => {
   ]);
 });
 
+it('an end says first what works again and after how long, and then names a cause but no lead', () => {
+  const statement = { subject: 'shop', ...inState('down'), end: 'is up again' };
+  const endOf = (link: 'cause' | 'lead'): string[] =>
+    bodyOf([{ ...crashOn('web-1', { harm: { ...shop, statement, link, durationSeconds: 84 } }), status: 'ended' }]);
+  const recovery = expect.stringMatching(/^shop is up again after 1 min 24 s/);
+  expect([endOf('lead'), endOf('cause')]).toEqual([[recovery], [recovery, expect.stringMatching(/^app on web-1/)]]);
+});
+
+it('a network with the default name has no footer, and Slack gets no empty block', () => {
+  const bodyIn = (cluster: string): string =>
+    JSON.stringify(receivers.slack.request({ items: [crashOn('web-1')] }, { ...context, cluster }, address));
+  expect(bodyIn('lab')).toContain('Starling network lab');
+  expect(bodyIn('starling')).not.toMatch(/Starling network|context/);
+});
+
 it('a figure stands in the sentence of its lead, and a wait or a change in the title is not said again', () => {
   const errors = { type: 'errors', title: 'db logs new errors', text: 'db logs new errors, 40 a minute: "full"' };
   const change = {

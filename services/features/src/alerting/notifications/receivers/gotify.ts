@@ -21,7 +21,7 @@ export const gotify: Receiver = {
     const lines = bodyLinesOf(message, context, { maxBytes: 4_000 });
     return jsonRequest({
       title: url?.searchParams.get('title') ?? title,
-      message: [...lines, ...links.map(plainLinkOf), footerOf(context)].join('\n'),
+      message: [...lines, ...links.map(plainLinkOf), ...footerOf(context)].join('\n'),
       priority: Number(url?.searchParams.get('priority') ?? priorities[isCalming ? 'resolved' : level]),
       ...(links[0] && { extras: { 'client::notification': { click: { url: links[0].url } } } }),
     });

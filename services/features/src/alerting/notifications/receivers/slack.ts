@@ -24,6 +24,7 @@ export const slack: Receiver = {
       url,
     }));
     const textLinks = links.map(({ label, url }) => ({ type: 'mrkdwn', text: `<${escapeEntities(url)}|${label}>` }));
+    const closing = [...(elements.length > 0 ? [] : textLinks), ...footerOf(context).map(plainText)];
     return jsonRequest({
       // Slack uses this text for a phone's notification. Other chats that take Slack's format show only this text.
       text: [...linesOf(message, context.now, format), ...linkLines, `Cluster ${context.cluster}`].join('\n'),
@@ -32,7 +33,7 @@ export const slack: Receiver = {
         { type: 'header', text: plainText(title.replaceAll('<', '‹').replaceAll('>', '›')) },
         { type: 'section', text: plainText(bodyLinesOf(message, context, format).join('\n')) },
         ...(elements.length > 0 ? [{ type: 'actions', elements }] : []),
-        { type: 'context', elements: [...(elements.length > 0 ? [] : textLinks), plainText(footerOf(context))] },
+        ...(closing.length > 0 ? [{ type: 'context', elements: closing }] : []),
       ],
     });
   },

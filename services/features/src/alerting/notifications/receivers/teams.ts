@@ -22,7 +22,7 @@ export const teams: Receiver = {
       body: [
         textRunOf(escape(title), { weight: 'bolder', size: 'medium', color: colors[level] }),
         ...bodyLinesOf(message, context, { maxBytes: 8_000, escape, formatCommand }).map((line) => textRunOf(line)),
-        textRunOf(footerOf(context), { isSubtle: true }),
+        ...footerOf(context).map((line) => textRunOf(line, { isSubtle: true })),
       ],
       actions: links.map(({ label, url }) => ({ type: 'Action.OpenUrl', title: label, url })),
     };
