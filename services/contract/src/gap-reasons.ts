@@ -2,7 +2,8 @@
  * The reasons why Starling does not watch something. `starling doctor`, the web UI, the warning about a loss and the manual
  * take their words from this table. Never rename a reason, because records and programs use the names.
  */
-import type { GapInfo } from './routes/coverage.js';
+import { formatCount } from './quantities.js';
+import type { CoverageResponse, GapInfo } from './routes/coverage.js';
 
 export interface GapReason {
   /**
@@ -411,4 +412,13 @@ export function placeOfGap({ machines, machineCount }: Pick<GapInfo, 'machines' 
   const [first = '', second = '', third = '1 more'] = machines;
   if (machineCount > 2) return ` on ${first}, ${second} and ${machineCount === 3 ? third : `${machineCount - 2} more`}`;
   return machineCount === 1 ? ` on ${first}` : ` on ${first} and ${second}`;
+}
+
+/** Counts only the gaps that their owner can close, and has not chosen. */
+export function countGaps({ gaps, omitted }: Pick<CoverageResponse, 'gaps' | 'omitted'>): number {
+  return gaps.filter(({ state }) => state !== 'accepted').length + omitted;
+}
+
+export function describeGapCount(count: number): string {
+  return count === 0 ? 'Everything is watched' : `${formatCount(count)} ${count === 1 ? 'gap' : 'gaps'}`;
 }

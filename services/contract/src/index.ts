@@ -47,4 +47,4 @@ export * from './person.js';
 export { csvCell, csvMediaType } from './csv.js';
 export * from './metric-combination.js';
 export * from './series-text.js';
-export * from './coverage-text.js';
+export * from './gap-steps.js';

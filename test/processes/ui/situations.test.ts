@@ -266,7 +266,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
       expect(await placesOf(page)).toEqual(before);
       expect(await page.locator('[data-cause]').allInnerTexts()).toEqual([
         expect.stringMatching(
-          /postgresql on db-1 is down.*shop.*ause: port 5432 .*Changed just before, on db-1: postgresql-16 .*journalctl -u postgresql\.service/s,
+          /shop is down.*postgresql on db-1 is down.*checkout.*ause: port 5432 .*Changed just before, on db-1: postgresql-16 .*journalctl -u postgresql\.service/s,
         ),
       ]);
       expect(await markedAs(page, 'affected')).toEqual(
@@ -275,7 +275,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
           'checkout on app-1 needs postgresql on db-1',
         ]),
       );
-      expect(await page.locator('.victim').allInnerTexts()).toContainEqual(expect.stringMatching(/^checkout, shop\s/));
+      expect(await page.locator('.victim').allInnerTexts()).toContainEqual(expect.stringMatching(/^checkout\s/));
       const unaffected = page.locator('[data-arrow="checkout on app-2 needs postfix on mail-1"]');
       expect(await unaffected.getAttribute('data-mark')).toBeNull();
       await expectReadable(page);

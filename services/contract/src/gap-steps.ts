@@ -1,17 +1,7 @@
-/** The count of gaps and their commands, which the first message, `doctor`, `status` and the web UI share. */
+/** The commands that close a gap, which `starling doctor` and the web UI share. */
 import { type EditInstructions, instructionsFor, type PolicyPlace } from './edit-instructions.js';
 import { stepsFor } from './printed-commands.js';
-import { formatCount } from './quantities.js';
-import type { CoverageResponse, GapInfo } from './routes/coverage.js';
-
-/** Counts only the gaps that their owner can close, and has not chosen. */
-export function countGaps({ gaps, omitted }: Pick<CoverageResponse, 'gaps' | 'omitted'>): number {
-  return gaps.filter(({ state }) => state !== 'accepted').length + omitted;
-}
-
-export function describeGapCount(count: number): string {
-  return count === 0 ? 'Everything is watched' : `${formatCount(count)} ${count === 1 ? 'gap' : 'gaps'}`;
-}
+import type { GapInfo } from './routes/coverage.js';
 
 const caddySteps: readonly EditInstructions[] = [
   {
