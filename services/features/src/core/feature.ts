@@ -79,6 +79,8 @@ export interface FeatureContext<Settings = unknown> {
   /** The life of each finding, as the tracker has decided it. Do not call this from a `findings` or `review` hook. */
   readonly problems: Problems;
   readonly past: KnownPast;
+  /** Returns the number of gaps that `starling doctor` shows. */
+  readonly gapCount?: () => number;
   /** Pass this switch to each table of exceptions (core/exceptions.ts). */
   readonly exceptions: ExceptionSwitch;
   /** Lets all features add to a resolved finding what they have learned since, such as why a machine was missing. */
@@ -381,6 +383,8 @@ export interface RunningFeature {
    * `context.policy`.
    */
   readonly policy?: FeatureContext['policy'];
+  /** The one feature that lists the gaps provides this hook, and others call it as `context.gapCount`. */
+  readonly gapCount?: () => number;
   /** Returns a resolved finding with this feature's explanation added to its text, or unchanged. */
   readonly explainEnd?: FeatureContext['explainEnd'];
   /** Returns true if any node has notified people of the finding, and not yet of its end. */

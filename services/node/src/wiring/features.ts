@@ -153,6 +153,7 @@ function featureContext(
     nodesWithout: (kindOrCapability) => engine.nodesWithout(kindOrCapability),
     rule: (rule) => running.find((feature) => feature.rule !== undefined)?.rule?.(rule),
     policy: () => running.find((feature) => feature.policy !== undefined)?.policy?.() ?? null,
+    gapCount: () => running.find((feature) => feature.gapCount !== undefined)?.gapCount?.() ?? 0,
     explanations: (...condition) => running.flatMap((feature) => feature.explainCondition?.(...condition) ?? []),
     retire: (nodes) => memory.dismiss(nodes),
     retireSelf: () => driver.retireWithFarewell(),

@@ -1,6 +1,5 @@
 /** Joins the gaps of all sources into one list, and words the answers of `/v1/coverage` and `/v1/scope`. */
 import {
-  countGaps,
   type CoverageResponse,
   type Finding,
   formatCount,
@@ -214,12 +213,6 @@ export class Coverage {
   #onMachines(subject: string, count: number): string {
     return count === 0 || count === this.#present.length ? subject : `${subject} on ${counted(count, 'machine')}`;
   }
-}
-
-/** Returns the number of gaps that `starling doctor` shows. Expected ports and mounts never add to that number. */
-export function countOpenGaps({ network, policy, findings }: Omit<CoverageSources, 'countExpected'>): number {
-  const nothing = { ports: 0, mounts: 0, resolvers: 0, omitted: 0, nodesWithoutPorts: [], nodesWithoutMounts: [] };
-  return countGaps(new Coverage({ network, policy, findings, countExpected: () => nothing }).describe());
 }
 
 export function coverageHandlers(sources: CoverageSources): Pick<RouteHandlers, 'getCoverage' | 'getScope'> {

@@ -11,7 +11,7 @@
  * (core/blind-spots.ts, traffic/entrances/site-losses.ts), and every node makes one warning of the marked gaps that have
  * one reason (findings.ts). A new reason is one row of `gapReasons` in the contract.
  */
-import { groupBy } from '@starling/contract';
+import { countGaps, groupBy } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/runtime/http';
 import { type SightMemory, startBlindSpots } from '../../core/blind-spots.js';
 import type { Feature } from '../../core/feature.js';
@@ -61,7 +61,11 @@ export const coverageFeatureWith = (countExpected: CoverageSources['countExpecte
       if (atMs - scraped.atMs > 1_000) scraped = { atMs, gaps: new Coverage(sources).gaps(self.id) };
       return scraped.gaps;
     });
-    return { findings: derived(sightFindings), handlers: coverageHandlers(sources) };
+    return {
+      findings: derived(sightFindings),
+      handlers: coverageHandlers(sources),
+      gapCount: () => countGaps(new Coverage(sources).describe()),
+    };
   },
 });
 

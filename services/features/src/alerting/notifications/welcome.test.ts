@@ -19,13 +19,8 @@ async function sendWelcome(engineError: string | null): Promise<string> {
     scheduler: { after: (_: number, attempt: () => Promise<void>) => attempts.push(attempt) },
     state: async () => ({ loaded: null, track: () => undefined, save: async () => undefined }),
     machine: { engine: { containers: [], error: engineError } },
-    policy: () => null,
-    findings: () => [],
-    network: {
-      asOf: () => ({}),
-      statuses: () => [],
-      record: ({ name }: { name: keyof typeof records }) => records[name],
-    },
+    gapCount: () => 2,
+    network: { record: ({ name }: { name: keyof typeof records }) => records[name] },
   };
   const transport = { send: async (_: unknown, request: unknown) => void sent.push(request) };
   await startWelcome(context as never, transport as never, () => null);
@@ -36,6 +31,7 @@ async function sendWelcome(engineError: string | null): Promise<string> {
 it('the first message counts the sites, and names none of them', async () => {
   const sent = await sendWelcome(null);
   expect(sent).toContain('watching the machine and 2 sites');
+  expect(sent).toContain('lists 2 gaps');
   expect(sent).not.toMatch(/payroll|8080|engine/);
 });
 

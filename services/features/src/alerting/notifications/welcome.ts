@@ -11,7 +11,6 @@ import { completeFinding } from '../../core/finder.js';
 import { entrancesKind } from '../../records/entrances/record.js';
 import { serviceNameOf } from '../../platform/machine/unit-names.js';
 import { type StateDeclaration, stored } from '../../core/state.js';
-import { countOpenGaps } from '../gaps/coverage.js';
 import type { Sink } from './addresses.js';
 import type { Notification } from './message.js';
 import type { ReceiverTransport } from '../../core/receiver-transport.js';
@@ -97,7 +96,7 @@ function countOf(count: number, noun: string): string {
 
 /** What was never watched sends no message of its own, so the first message counts the gaps that can be closed. */
 function describeGaps(context: FeatureContext): string {
-  const count = countOpenGaps(context);
+  const count = context.gapCount?.() ?? 0;
   return count === 0 ? '' : ` "starling doctor" lists ${describeGapCount(count)} in what is watched.`;
 }
 
