@@ -25,6 +25,8 @@ const table: readonly (readonly [Test, MetricCombination])[] = [
   // The machine's own seconds per second are shares of the time, except for CPU time.
   [(name, unit) => unit === 's/s' && builtInName.test(name) && !name.endsWith('cpu.time'), 'mean'],
   [(_, unit) => unit.endsWith('/s'), 'sum'],
+  // The maximum of an amount may be a peak, or the capacity of a pool, which adds up.
+  [(name) => !builtInName.test(name) && name.endsWith('_max') && amountName.test(name.slice(0, -4)), 'unknown'],
   [(name) => !builtInName.test(name) && /_max$|timestamp|unixtime/.test(name), 'max'],
   [(name, unit) => averagedUnits.has(unit) || isRatio(name, unit) || /(?:^|[._])up$/.test(name), 'mean'],
   [(name, unit) => builtInName.test(name) || unit === 'By' || amountName.test(name), 'sum'],

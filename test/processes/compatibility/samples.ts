@@ -468,7 +468,7 @@ export const samples: Readonly<Record<string, Sample>> = {
   ),
   'series-0': seriesSample,
   'series-losses.json': textSample(JSON.stringify, (text) => parseState(lossesFile, text), {
-    cuts: [{ metric: 'table_rows', untilMs: timeMs }],
+    cuts: [{ metric: 'table_rows', fromMs: 0, untilMs: timeMs }],
     interruptions: [{ source: 'app shop/web', fromMs: timeMs, toMs: timeMs + 60_000 }],
   }),
   'workload-changes.json': stateSample(workloadChangesFile, {

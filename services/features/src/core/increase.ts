@@ -36,9 +36,11 @@ export class Increase {
     const start = this.#continuedTotal(total) ?? last;
     // Adding such a jump to a sum would round all later increases to 0.
     const isJump = Math.abs(total - start) > Number.MAX_SAFE_INTEGER;
-    this.#beforeAnomaly = total < last ? last : undefined;
+    // A program soon counts a few events again, so each fall of such a count is a restart.
+    const isFewEvents = this.#isOfProgram && isSmallCount(last, total);
+    this.#beforeAnomaly = total < last && !isFewEvents ? last : undefined;
     this.#last = total;
-    this.change = total >= start ? 'rise' : total > start * (1 - smallChange) ? 'dip' : 'reset';
+    this.change = changeOf(start, total, isFewEvents);
     if (isJump) return 0;
     return Math.max(0, this.change === 'reset' && this.#isOfProgram ? total : total - start);
   }
@@ -49,6 +51,15 @@ export class Increase {
     if (before === undefined || total < before) return undefined;
     return !this.#isOfProgram || total <= before * (1 + smallChange) ? before : undefined;
   }
+}
+
+function isSmallCount(last: number, total: number): boolean {
+  return isFirstEvents(last) && Number.isInteger(last) && Number.isInteger(total);
+}
+
+function changeOf(start: number, total: number, isFewEvents: boolean): Increase['change'] {
+  if (total >= start) return 'rise';
+  return !isFewEvents && total > start * (1 - smallChange) ? 'dip' : 'reset';
 }
 
 /** Starts at the first total of a counter, and never decreases. */

@@ -1,6 +1,7 @@
 /** Says for which steps a chart lacks a machine or a series: on the answering machine, and for the answers of all machines. */
 import type { IncompleteSpan } from '@starling/contract';
 import { type LackingSteps, questionLimits, type ValuesQuestion } from './payloads.js';
+import type { Cut } from './store/losses.js';
 
 type Range = ValuesQuestion['range'];
 
@@ -17,11 +18,10 @@ const maxSpans = 256;
 /**
  * Returns what the answer of this machine lacks.
  * @param unmeasured has a 1 for each step that was not measured
- * @param cutAtMs the Unix time up to which a limit has cost the metric series
  */
 export function lackingStepsOf(
   unmeasured: Uint8Array,
-  cutAtMs: number,
+  cut: Cut | undefined,
   { fromMs, stepMs, steps }: Range,
 ): LackingSteps[] {
   const spans: LackingSteps[] = [];
@@ -34,8 +34,10 @@ export function lackingStepsOf(
     if (continuesLast) spans[spans.length - 1] = { ...last, count: step + 1 - last.first };
     else spans.push({ reason: 'not-measured', first: step, count: 1 });
   }
-  const cutSteps = Math.min(steps, Math.ceil((cutAtMs - fromMs) / stepMs));
-  return cutSteps > 0 ? [...spans, { reason: 'limit', first: 0, count: cutSteps }] : spans;
+  if (cut === undefined) return spans;
+  const first = Math.max(0, Math.floor((cut.fromMs - fromMs) / stepMs));
+  const count = Math.min(steps, Math.ceil((cut.untilMs - fromMs) / stepMs)) - first;
+  return count > 0 ? [...spans, { reason: 'limit', first, count }] : spans;
 }
 
 export function lackOfSteps(name: string, { reason, first, count }: LackingSteps, { fromMs, stepMs }: Range): Lack {

@@ -138,7 +138,7 @@ export class OwnAnswers {
       for (let step = 0; step < filledSteps; step++) if (!Number.isNaN(values[step])) unmeasured[step] = 0;
     const sourcesOfRates = series.flatMap(({ entry }) => (entry.unit.endsWith('/s') ? entry.source : []));
     store.losses.markInterruptions(unmeasured, new Set(sourcesOfRates), question.range);
-    const lacking = lackingStepsOf(unmeasured, store.losses.cutAtMs(question.metric), question.range);
+    const lacking = lackingStepsOf(unmeasured, store.losses.cutOf(question.metric), question.range);
     return { unit, lines: chosen.lines, rest: rest.lines[0] ?? null, lacking };
   }
 

@@ -16,6 +16,8 @@ it.each([
   '/users/{id}/orders',
   '/items/:id?',
   '/**',
+  '/pkg.UserService/GetUserByID',
+  '/dev/nvme0n1p1',
   'G1 Eden Space',
   'web-7d9f8b6c5-x2k4p',
   'postgresql@15-main.service',

@@ -14,13 +14,19 @@ const credentials = /(?<=:\/\/)\S*@|(?<![^\s/:@])[^\s/:@]+:[^\s/@]+@(?!sha256:)/
 const secretSetting = /(?<=\b(?:password|pwd|secret|token|key)=)[^\s;&]+/gi;
 /** A path begins a word, or follows the host of a URL. */
 const pathWithQuery = /(?<=^|\s|:\/\/[^\s/]{0,255})(?<!:\/?)(\/[^\s?#]*)([?#]\w\S*)?/g;
+/** The name of a method, as in `GetUserByID`, and the name of a disk have many short parts, but are no keys. */
+const methodName =
+  /^(?!.*[^AEIOUYaeiouy]{6})[A-Za-z][a-z]{2,11}(?:[A-Z][a-z]{2,11}|By|To|Of|I[Dd]s?|URL|API|V\d){1,6}$/;
+const diskName = /^(?:nvme\d{1,2}n|mmcblk|md|loop)\d{1,3}(?:p\d{1,3})?$/;
 
 export function quoteLabel(name: string, value: string): string {
   if (secretName.test(name)) return gap;
   const masked = withoutAddresses(value).replace(credentials, `${gap}@`).replace(secretSetting, gap);
   return masked.replace(mailAddress, gap).replace(pathWithQuery, (_, path: string, query: string | undefined) => {
     // The template of a route has signs that no real path has, as in `/users/{id}`. So each word is judged alone.
-    const words = path.replace(/[\w.-]+/g, (word) => quoteSitePath(word));
+    const words = path.replace(/[\w.-]+/g, (word) =>
+      methodName.test(word) || diskName.test(word) ? word : quoteSitePath(word),
+    );
     return query === undefined ? words : `${words}?${gap}`;
   });
 }

@@ -103,6 +103,24 @@ it('a rule sees a first failure whole, and not a fraction of that failure', asyn
   expect(applications.readings()).toMatchObject([{ value: 1 }]);
 });
 
+it('a first upload counts with its bytes, and a counter that appears with a large total is marked', async () => {
+  const upload = '# TYPE upload summary\nupload_sum 5000000\nupload_count 1\n';
+  const readAfter = async (page: string) => {
+    pages = { a: page };
+    await rounds([target('a')]);
+    return applications.series().some(({ isInterrupted }) => isInterrupted);
+  };
+  expect([await readAfter('jobs 1\n'), await readAfter(upload)]).toEqual([false, false]);
+  expect(values()['upload_sum{service="shop/web"}']).toBe(5e6);
+  expect(await readAfter(`${upload}errors_total 1500\n`)).toBe(true);
+});
+
+it('a stored rule on the capacity of a pool still sees the sum of the replicas', async () => {
+  pages = { a: 'pool_connections_max 10\n', b: 'pool_connections_max 10\n' };
+  await rounds([target('a'), target('b')]);
+  expect(applications.readings()).toMatchObject([{ value: 20 }]);
+});
+
 it('a replica whose page returns after ten minutes causes no spike', async () => {
   const targets = [target('a'), target('b')];
   pages = { a: 'orders_total 0\n', b: 'orders_total 0\n' };
@@ -298,5 +316,12 @@ it('the pages of real client libraries are kept whole, without their times of cr
     'wait_seconds_count python',
     'wait_seconds_sum python',
   ]);
-  expect([gaps(), Object.keys(values()).join().includes('otel_scope')]).toEqual([[], false]);
+  expect([
+    gaps(),
+    new Set(
+      Object.keys(values())
+        .join()
+        .match(/otel_scope\w+/g),
+    ),
+  ]).toEqual([[], new Set(['otel_scope_name'])]);
 });

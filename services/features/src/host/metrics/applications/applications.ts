@@ -152,7 +152,7 @@ class Application {
     const followed = results.filter(({ replica, target }) => replica.hasAnswered && target.page !== null);
     if (this.#followedIds === null && followed.length === 0) return;
     const ids = followed.map(({ target }) => target.id).join();
-    const hasChanged = ids !== (this.#followedIds ?? ids) || results.some(({ hasRestarted }) => hasRestarted === true);
+    const hasChanged = ids !== (this.#followedIds ?? ids) || results.some(({ lacksEvents }) => lacksEvents === true);
     // The total rises during the next interval, and the recorder reads that total up to one interval later.
     if (hasChanged) this.interruptedUntilMs = nowMs + 2 * scrapeIntervalMs;
     this.#followedIds = ids;

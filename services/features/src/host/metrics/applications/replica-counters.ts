@@ -31,8 +31,8 @@ const maxCounters = 4_000;
 export class ReplicaCounters {
   /** The name of a counter that keeps falling, whose rate is therefore unknown. */
   erraticName: string | undefined;
-  /** True if a counter of the last page has begun again at zero. */
-  hasReset = false;
+  /** True if a counter of the last page has begun again at zero, or has appeared with a total that is not counted. */
+  lacksEvents = false;
   readonly #counters = new Map<string, Counter>();
 
   /**
@@ -42,19 +42,31 @@ export class ReplicaCounters {
    */
   read(totals: PageTotals, previous: 'whole' | 'other' | 'failed', nowMs: number): Sample[] {
     const samples: Sample[] = [];
-    this.hasReset = false;
+    let hasReset = false;
+    this.lacksEvents = false;
     this.erraticName = undefined;
-    for (const [key, { metric, total, hasPast = previous === 'other' }] of totals) {
-      const counter = this.#counters.get(key) ?? this.#add(key, metric, !hasPast && isFirstEvents(total));
+    for (const [key, { metric, total }] of totals) {
+      const counter = this.#counters.get(key) ?? this.#add(key, metric, this.#countsFromZero(key, totals, previous));
       const increase = counter.increase.next(total);
       const isErratic = countFalls(counter, previous === 'failed') >= erratic.falls;
       if (isErratic) this.erraticName ??= metric.name;
-      this.hasReset ||= counter.increase.change === 'reset';
+      hasReset ||= counter.increase.change === 'reset';
       const spanMs = Number.isNaN(counter.readAtMs) ? 0 : nowMs - counter.readAtMs;
       samples.push({ metric, value: isErratic ? Number.NaN : increase, spanMs });
       counter.readAtMs = nowMs;
     }
-    return [...samples, ...this.#sweepAbsent(totals, this.hasReset || previous === 'failed', nowMs)];
+    this.lacksEvents ||= hasReset;
+    return [...samples, ...this.#sweepAbsent(totals, hasReset || previous === 'failed', nowMs)];
+  }
+
+  /** The sum of a histogram follows its count, because one upload may have millions of bytes. */
+  #countsFromZero(key: string, totals: PageTotals, previous: 'whole' | 'other' | 'failed'): boolean {
+    const { metric, total, hasPast = previous === 'other' } = totals.get(key) as PageTotal;
+    if (hasPast) return false;
+    const countKey = key.replace(metric.name, metric.name.replace(/_sum$/, '_count'));
+    const isNew = isFirstEvents(totals.get(countKey)?.total ?? total);
+    this.lacksEvents ||= !isNew && total > 0;
+    return isNew;
   }
 
   #add(key: string, metric: MetricDefinition, countsFromZero: boolean): Counter {

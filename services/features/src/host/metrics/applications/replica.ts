@@ -18,7 +18,7 @@ export interface Scrape {
   /** The names of the metrics of which some series are left out. */
   readonly cutMetrics?: readonly string[];
   /** True if the counters of the page do not continue the counters of the previous page. */
-  readonly hasRestarted?: boolean;
+  readonly lacksEvents?: boolean;
 }
 
 interface PageValues {
@@ -84,7 +84,7 @@ export class Replica {
     // A limit ends the reading in the middle of the last metric.
     const lastNames = series.slice(limit === null ? series.length : -1).map(({ name }) => name);
     const obstacle = limit ?? describeFlaw(error ?? flaw, unmatched);
-    return { samples, obstacle, cutMetrics: [...cutMetrics, ...lastNames], hasRestarted: this.#counters.hasReset };
+    return { samples, obstacle, cutMetrics: [...cutMetrics, ...lastNames], lacksEvents: this.#counters.lacksEvents };
   }
 
   #take(series: readonly PrometheusSeries[], scope: string | null, roundMs: number): TakenPage {

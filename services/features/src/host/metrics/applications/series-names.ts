@@ -31,9 +31,9 @@ export class SeriesNames {
     if (metricError(defineMetric({ ...series, labels: {} }, 0)) !== null) return 'the name is invalid or too long';
     // The time for masking grows faster than the length of a label.
     if (Object.values(labels).some(({ length }) => length > maxIdBytes)) return `a series of ${name} has a long label`;
-    // OpenTelemetry adds the name and the version of the measuring library to each series.
+    // OpenTelemetry describes the measuring library in each series. Only the library's name keeps two series apart.
     const pairs = Object.entries(labels)
-      .filter(([key]) => !key.startsWith('otel_scope_'))
+      .filter(([key]) => key === 'otel_scope_name' || !key.startsWith('otel_scope_'))
       // As in Prometheus, the application's own label gets a prefix, so that no application can pose as another service.
       .map(
         ([key, value]) =>

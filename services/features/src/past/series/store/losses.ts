@@ -11,8 +11,15 @@ interface Interruption {
   toMs: number;
 }
 
+/** The Unix times between which limits have cost a metric series. */
+export interface Cut {
+  readonly metric: string;
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
 export interface SavedLosses {
-  readonly cuts: readonly { readonly metric: string; readonly untilMs: number }[];
+  readonly cuts: readonly Cut[];
   readonly interruptions: readonly Interruption[];
 }
 
@@ -21,7 +28,7 @@ export const lossesFile: StateDeclaration<SavedLosses> = {
   maxBytes: 1_048_576,
   content: 'times in which series are incomplete',
   schema: stored.object({
-    cuts: stored.list(stored.object({ metric: stored.text, untilMs: stored.time })),
+    cuts: stored.list(stored.object({ metric: stored.text, fromMs: stored.time, untilMs: stored.time })),
     interruptions: stored.list(stored.object({ source: stored.text, fromMs: stored.time, toMs: stored.time })),
   }),
 };
@@ -32,26 +39,30 @@ const maxInterruptions = 500;
 const negligibleShare = 0.1;
 
 export class Losses {
-  readonly #cutAtMs = new BoundedMap<string, number>(maxCutMetrics);
+  readonly #cuts = new BoundedMap<string, Cut>(maxCutMetrics);
   readonly #interruptions: Interruption[];
 
   constructor(saved: SavedLosses | null = null) {
-    for (const { metric, untilMs } of saved?.cuts ?? []) this.#cutAtMs.set(metric, untilMs);
+    for (const cut of saved?.cuts ?? []) this.#cuts.set(cut.metric, cut);
     this.#interruptions = [...(saved?.interruptions ?? [])];
   }
 
   get saved(): SavedLosses {
-    const cuts = Array.from(this.#cutAtMs, ([metric, untilMs]) => ({ metric, untilMs: Math.round(untilMs) }));
-    return { cuts, interruptions: this.#interruptions };
+    return { cuts: [...this.#cuts.values()], interruptions: this.#interruptions };
   }
 
-  /** Returns the Unix time at which a limit last cost the metric a series, or 0. */
-  cutAtMs(metric: string): number {
-    return this.#cutAtMs.get(metric) ?? 0;
+  cutOf(metric: string): Cut | undefined {
+    return this.#cuts.get(metric);
   }
 
-  noteCut(metric: string, atMs: number): void {
-    if (atMs > this.cutAtMs(metric)) this.#cutAtMs.set(metric, atMs);
+  /** By default, a cut covers the minute before its measurement. */
+  noteCut(metric: string, untilMs: number, fromMs: number = untilMs - minuteMs): void {
+    const known = this.#cuts.get(metric) ?? { fromMs, untilMs };
+    this.#cuts.set(metric, {
+      metric,
+      fromMs: Math.round(Math.min(fromMs, known.fromMs)),
+      untilMs: Math.round(Math.max(untilMs, known.untilMs)),
+    });
   }
 
   /** @param fromMs the Unix time at which the interrupted minute begins */

@@ -146,5 +146,5 @@ it('a new series takes its slot from the largest source, so that a nightly job k
   await machine.run(65, () => tables);
   await machine.run(1, () => [usage('cleanup', 1), ...tables]);
   expect([(await machine.values(1, 1))['backup'], countOf(machine, 'services')]).toEqual([[5], 2]);
-  expect(machine.store.losses.cutAtMs('memory')).toBe(machine.wallMs);
+  expect(machine.store.losses.cutOf('memory')).toMatchObject({ fromMs: 0, untilMs: machine.wallMs });
 });

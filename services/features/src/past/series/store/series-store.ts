@@ -254,7 +254,7 @@ export class SeriesStore {
     if (series === undefined) return undefined;
     this.#all.delete(series);
     const endedAtMs = this.#wallMs - series.file.idleMinutesOf(series.entry) * minuteMs;
-    this.losses.noteCut(series.entry.name, endedAtMs);
+    this.losses.noteCut(series.entry.name, endedAtMs, 0);
     const key = keyOf(series.id, series.entry.unit);
     if (this.#byKey.get(key) === series) this.#byKey.delete(key);
     return series;

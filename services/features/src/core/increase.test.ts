@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest';
+import { Increase } from './increase.js';
+
+it.each([
+  { totals: [1, 0, 1], increases: [0, 0, 1] },
+  { totals: [100, 10, 105], increases: [0, 10, 95] },
+  { totals: [100, 90], increases: [0, 90] },
+  { totals: [50_000, 0, 50_010], increases: [0, 0, 10] },
+  { totals: [10.5, 10.25], increases: [0, 0] },
+])('the totals $totals of a program have the increases $increases', ({ totals, increases }) => {
+  const increase = new Increase('program');
+  expect(totals.map((total) => increase.next(total))).toEqual(increases);
+});
