@@ -74,7 +74,7 @@ import { workloadChangesFile } from '../../../services/features/src/kubernetes/w
 import { usualSharesFile } from '../../../services/features/src/traffic/requests/usual-shares.js';
 import { storedIncidents } from './incidents-sample.js';
 import { keptEvidence, note } from './report-samples.js';
-import { seriesSample } from './series-sample.js';
+import { seriesLosses, seriesSample } from './series-sample.js';
 
 export interface Sample {
   readonly write: (file: StoredFile) => Promise<unknown>;
@@ -467,10 +467,7 @@ export const samples: Readonly<Record<string, Sample>> = {
     seedList,
   ),
   'series-0': seriesSample,
-  'series-losses.json': textSample(JSON.stringify, (text) => parseState(lossesFile, text), {
-    cuts: [{ metric: 'table_rows', fromMs: 0, untilMs: timeMs }],
-    interruptions: [{ source: 'app shop/web', fromMs: timeMs, toMs: timeMs + 60_000 }],
-  }),
+  'series-losses.json': textSample(JSON.stringify, (text) => parseState(lossesFile, text), seriesLosses),
   'workload-changes.json': stateSample(workloadChangesFile, {
     scope: 'a',
     reports: [{ name: 'shop/web', state: 'rollout', isOverdue: false, sinceMs: timeMs, reason: '' }],

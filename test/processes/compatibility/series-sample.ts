@@ -48,3 +48,8 @@ async function read(file: StoredFile): Promise<unknown> {
 }
 
 export const seriesSample = { write, read, expected: [218, 219, 218].map((value) => ['queue{job="mail"}', value]) };
+
+export const seriesLosses = {
+  cuts: [{ metric: 'table_rows', fromMs: 0, untilMs: 1_800_000_000_000 }],
+  interruptions: [{ source: 'app shop/web', fromMs: 1_800_000_000_000, toMs: 1_800_000_060_000 }],
+};
