@@ -1,5 +1,6 @@
 /** What happens to a real cluster sooner or later: cert-manager is down, and the provider replaces all machines. */
 import { expect, it } from 'vitest';
+import { runsEverything } from '../support/repetitions.js';
 import { withCluster } from './rig/cluster-api.js';
 import { MadeUpCluster } from './rig/cluster.js';
 import { ControllerCounts } from './rig/controller-counts.js';
@@ -168,27 +169,33 @@ async function startShop(): Promise<{ cluster: MadeUpCluster; releaseBrokenPath:
 const brokenPathMessage =
   /^Warning: requests to shop\.example are failing[^]*shop:4[^]*\nWay back: kubectl -n shop rollout undo deployment\/web --to-revision 3\b/;
 
-it.for([
-  ['a restart of all pods', restartAll],
+const disturbances = [
+  ['a replacement without drains', (cluster: MadeUpCluster) => replaceAll(cluster, false)],
   ['the replacement of all machines', (cluster: MadeUpCluster) => replaceAll(cluster, true)],
-] as const)('after %s, every node lists the rollouts, and a broken path has its way back', async ([, disturb]) => {
-  const { cluster, releaseBrokenPath } = await startShop();
-  const { fleet } = cluster;
-  const rolloutsOn = async (from: string): Promise<string[]> =>
-    (await fleet.api('listChanges', { from })).changes.flatMap(({ type, time, text }) =>
-      type === 'rollout' ? `${time} ${text}` : [],
-    );
-  const before = await rolloutsOn('node-1');
-  expect(before).toHaveLength(2);
+  ['a restart of all pods', restartAll],
+] as const;
 
-  await disturb(cluster);
-  await fleet.run('30s');
-  for (const name of cluster.machineNames) expect(await rolloutsOn(name)).toEqual(before);
-  expect(fleet.takeTexts()).toEqual([]);
-  releaseBrokenPath();
-  await fleet.run('4m');
-  expect(fleet.takeTexts()).toEqual([expect.stringMatching(brokenPathMessage)]);
-});
+it.for(disturbances.slice(0, runsEverything ? undefined : 1))(
+  'after %s, every node lists the rollouts, and a broken path has its way back',
+  async ([, disturb]) => {
+    const { cluster, releaseBrokenPath } = await startShop();
+    const { fleet } = cluster;
+    const rolloutsOn = async (from: string): Promise<string[]> =>
+      (await fleet.api('listChanges', { from })).changes.flatMap(({ type, time, text }) =>
+        type === 'rollout' ? `${time} ${text}` : [],
+      );
+    const before = await rolloutsOn('node-1');
+    expect(before).toHaveLength(2);
+
+    await disturb(cluster);
+    await fleet.run('30s');
+    for (const name of cluster.machineNames) expect(await rolloutsOn(name)).toEqual(before);
+    expect(fleet.takeTexts()).toEqual([]);
+    releaseBrokenPath();
+    await fleet.run('4m');
+    expect(fleet.takeTexts()).toEqual([expect.stringMatching(brokenPathMessage)]);
+  },
+);
 
 it('a restart of all pods just after a broken release keeps its change and its way back', async () => {
   const { cluster, releaseBrokenPath } = await startShop();

@@ -33,6 +33,7 @@ const previous = mkdtempSync(join(tmpdir(), 'starling-previous-'));
 const poll = { timeout: 180_000, interval: 2_000 };
 /** The Unix time at which the replacement began, and the wiki's downtime until then. */
 const replacement = { startMs: 0, downSeconds: 0 };
+let toldBeforeRelease = 0;
 
 async function rollouts(): Promise<ChangesResponse['changes']> {
   const { changes } = await starling.request<ChangesResponse>('/v1/changes');
@@ -93,13 +94,15 @@ it(`an upgrade from ${lastRelease} keeps the rollouts, and a site that has only 
   expect.soft(titlesOf(starling.texts)).toEqual([]);
 
   await shop.setWikiPort(8081);
+  // The first request finds that the port-forward has ended with its pod.
+  await expect.poll(stateOfWiki).toBeDefined();
+  await starling.request('/v1/silences?rule=memory-used&for=1h', 'POST');
   await starling.untilMessage(/^Critical: wiki\.test/).finally(() => shop.setWikiPort(8080));
   await starling.untilMessage(/^Resolved: wiki\.test/);
   await expect.poll(rollouts).toHaveLength(1);
 });
 
 it('the replacement of all machines pages nobody, and leaves the past as it was', async () => {
-  await starling.request('/v1/silences?rule=memory-used&for=1h', 'POST');
   await starling.untilMessage(/^Warning: the rule memory-used is silenced/);
   const pastBefore = await readPast();
   replacement.downSeconds = Math.min(...(await downSecondsOfWiki()));
@@ -122,16 +125,13 @@ it('the replacement of all machines pages nobody, and leaves the past as it was'
   expect.soft(await readPast()).toEqual(pastBefore);
 });
 
-it('a release that then breaks one path is one message, whose way back mends the shop', async () => {
-  const told = starling.texts.length;
+it('a release that then breaks one path is told within four minutes, with its change and a way back', async () => {
+  toldBeforeRelease = starling.texts.length;
   const failing = /^Warning: requests to shop\.test are failing/;
-  await Promise.all([shop.release('broken'), starling.untilMessage(failing, told, 240_000)]);
+  await Promise.all([shop.release('broken'), starling.untilMessage(failing, toldBeforeRelease, 240_000)]);
   const message = starling.texts.find((text) => failing.test(text)) ?? '';
   expect(message).toMatch(/shop\/web was rolled out[^]*Way back: `?kubectl .*--to-revision 2\b/);
   expect(await run('sh', ['-c', /Way back: `?([^`\n]+)/.exec(message)?.[1] ?? 'false'])).toMatchObject({ status: 0 });
-  await starling.untilMessage(/^Resolved: requests to shop\.test/, told);
-  expect(shop.visits.slice(-20).filter(({ status }) => status !== 200)).toEqual([]);
-  expect(titlesOf(starling.texts.slice(told))).toHaveLength(2);
 });
 
 it('every new node counts the outage that only the old nodes have seen', async () => {
@@ -167,4 +167,10 @@ it.for([
   const minutes = Math.ceil((Date.now() - replacement.startMs) / 60_000) + 1;
   const lines = await query(`count_over_time((${expression})[${minutes}m:1m]) >= ${minutes - 2}`);
   expect(lines.map((labels) => Object.values(labels).join())).toContain(name);
+});
+
+it('the way back has mended the shop, and the chat has got only the fault and its end', async () => {
+  await starling.untilMessage(/^Resolved: requests to shop\.test/, toldBeforeRelease);
+  expect(shop.visits.slice(-20).filter(({ status }) => status !== 200)).toEqual([]);
+  expect(titlesOf(starling.texts.slice(toldBeforeRelease))).toHaveLength(2);
 });

@@ -473,7 +473,7 @@ export const samples: Readonly<Record<string, Sample>> = {
     reports: [{ name: 'shop/web', state: 'rollout', isOverdue: false, sinceMs: timeMs, reason: '' }],
   }),
   'usual-requests.json': textSample(JSON.stringify, (text) => parseState(usualSharesFile, text), [
-    { name: 'shop.example', usual: { failed: 0.002, left: 0, slow: 0.01 }, atMs: timeMs, servedAtMs: timeMs },
+    { name: 'shop.example', usual: { failed: 0.002, left: 0, slow: 0.01 }, atMs: timeMs },
   ]),
   'removed-machines.json': textSample(JSON.stringify, (text) => parseState(removedMachinesFile, text), [
     { name: 'web-2', untilMs: timeMs },

@@ -12,7 +12,7 @@ import { addCounts, type Counter, noCounts, stepMs } from './counts.js';
 import { OwnFailures } from './own-failures.js';
 import type { Router } from './router.js';
 import type { SavedCounter } from './saved-counters.js';
-import { nextServedSpan, type ServedSpan, servedSpanAt } from './served-span.js';
+import { nextServedSpan, type ServedSpan } from './served-span.js';
 import type { UsualOf } from './usual-shares.js';
 
 export interface OwnCounter extends Attribution, ServedSpan {
@@ -94,11 +94,7 @@ export class OwnCounters {
         isUnproven: sites.length > 0 && sites.every((site) => step.sites.isUnproven(site)),
         criticalShare: step.criticalShare,
       });
-      const served = nextServedSpan(
-        known ?? servedSpanAt(inherited?.servedAtMs ?? 0),
-        judge.describe(step.nowMs).state,
-        step.nowMs,
-      );
+      const served = nextServedSpan(known ?? {}, judge.describe(step.nowMs).state, step.nowMs);
       this.#counters.set(key, {
         ...attribution,
         ...served,

@@ -23,8 +23,3 @@ export function nextServedSpan(
     servedUntilMs: Math.round(nowMs),
   };
 }
-
-/** Returns the span of a counter that was in the state `usual` at a Unix time. The time 0 gives no span. */
-export function servedSpanAt(atMs: number): ServedSpan {
-  return { servedSinceMs: Math.max(0, atMs - coveredMs), servedUntilMs: atMs };
-}

@@ -10,8 +10,6 @@ import { type CountedRequests, requestCountsKind } from '../../records/request-c
 export interface UsualShares extends Pick<CountedRequests, 'name' | 'usual'> {
   /** The Unix time at which a node last published these shares. */
   readonly atMs: number;
-  /** The latest Unix time at which the visitors are known to have got their usual answers, or 0. */
-  readonly servedAtMs: number;
 }
 
 /** Returns what any node of the cluster has learned about the counter of a name. */
@@ -31,7 +29,6 @@ export const usualSharesFile: StateDeclaration<readonly UsualShares[]> = {
       name: stored.text,
       usual: stored.object({ failed: share, left: share, slow: share }),
       atMs: stored.time,
-      servedAtMs: stored.time,
     }),
   ),
 };
@@ -62,17 +59,7 @@ export async function openUsualShares(context: FeatureContext): Promise<UsualOf>
   });
   network.onRecord(requestCountsKind, (_node, counts) => {
     const atMs = Math.min(counts.atMs, Math.round(clock.now().wallMs));
-    note(
-      counts.counters.filter(hasLearnedInPod).map((counter) => {
-        const { name, usual } = counter;
-        return {
-          name,
-          usual,
-          atMs,
-          servedAtMs: counter.state === 'usual' ? atMs : (byName.get(name)?.servedAtMs ?? 0),
-        };
-      }),
-    );
+    note(counts.counters.filter(hasLearnedInPod).map(({ name, usual }) => ({ name, usual, atMs })));
   });
   return (name) => {
     const shares = byName.get(name);
