@@ -200,8 +200,12 @@ function subjectOf({ subject }: FindingDraft, nameOf: FinderView['nameOf']): Pic
 
 const namesOf = derived((nodes: readonly NodeStatus[]): ReadonlyMap<string, string> => {
   const counts = new Map<string, number>();
-  for (const { name } of nodes) counts.set(name, (counts.get(name) ?? 0) + 1);
-  return new Map(nodes.map(({ id, name }) => [id, distinctName(name, id, counts.get(name) === 1)]));
+  // A machine that has left for good passes its plain name to the machine that replaces it.
+  const keptNames = new Set(nodes.flatMap(({ name, stopReason }) => (stopReason === 'retired' ? [] : name)));
+  const isReplaced = ({ name, stopReason }: NodeStatus): boolean => stopReason === 'retired' && keptNames.has(name);
+  for (const node of nodes) if (!isReplaced(node)) counts.set(node.name, (counts.get(node.name) ?? 0) + 1);
+  const isUnique = (node: NodeStatus): boolean => !isReplaced(node) && counts.get(node.name) === 1;
+  return new Map(nodes.map((node) => [node.id, distinctName(node.name, node.id, isUnique(node))]));
 });
 
 /** Returns the milliseconds by which each wrong clock is ahead of the other clocks of the network. */

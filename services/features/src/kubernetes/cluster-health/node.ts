@@ -15,6 +15,8 @@ import { watcherCount } from '../../records/kubernetes/agreement.js';
 import { machinesKind } from '../../records/kubernetes/machines-record.js';
 import { daemonSetSettings } from '../../platform/kubernetes/settings.js';
 import { probeSettings } from '../../platform/probes/settings.js';
+import { median } from '../../core/verdicts/attempts.js';
+import { goodQuality } from '../../core/verdicts/quality.js';
 import { isOverloaded } from '../../core/verdicts/overload.js';
 import { clusterDetailsKind } from './details-record.js';
 import { clusterHealthFindings, explainNotReady } from './findings.js';
@@ -79,6 +81,14 @@ export const clusterHealthFeature: Feature<typeof settings> = {
       apiServer: machine.apiServer ?? null,
       windowMs: context.settings.kubernetesProbeWindow,
       isNotifying: context.settings.kubernetesPartialFaults === 'notify',
+      usualQualityOf: (part) => {
+        const durationsMs = network
+          .statuses()
+          .filter(({ id }) => network.record(machinesKind, id)?.scope === cluster?.scope)
+          .flatMap(({ id }) => network.record(clusterDetailsKind, id)?.parts ?? [])
+          .flatMap((other) => (other.part === part && other.quality.usualMs > 0 ? other.quality.usualMs : []));
+        return { ...goodQuality, usualMs: median(durationsMs) };
+      },
       saved: await context.state(healthFile),
       // A node that is cut off has the lowest id that it can see, but must not add to the load of the API server.
       leases: () =>

@@ -9,6 +9,7 @@ import { OwnDelay, type ServiceTimeOf } from '../../core/verdicts/own-delay.js';
 import { extendStrip } from './day-strip.js';
 import { allParts, clusterDetailsKind, leaseParts, type Part, type PartDetails } from './details-record.js';
 import type { Leases } from './leases.js';
+import type { Quality } from '../../core/verdicts/quality.js';
 import { PartVote } from './part.js';
 import {
   type PartResult,
@@ -27,6 +28,8 @@ export interface ProberOptions extends RoundOptions, Pick<FeatureContext, 'publi
   readonly saved: State<SavedHealth>;
   /** Returns the reader of the control plane's Leases if this node is one of the few that read them. */
   readonly leases: () => Leases | null;
+  /** Returns what is usual for a part on the cluster's other machines, with which a new machine begins. */
+  readonly usualQualityOf?: (part: Part) => Quality;
 }
 
 /** Limits the load on cluster DNS and the API server: all nodes together probe at most this many times per second. */
@@ -154,12 +157,16 @@ export class ClusterProber {
             ? attempt
             : { ...attempt, wasStalled, durationMs: serviceTimeOf(attempt.durationMs) },
         );
-        const current = vote ?? new PartVote(part);
+        const current = vote ?? this.#newVote(part);
         current.add({ ...result, attempts }, clock.now(), windowMs);
         this.#votes.set(part, current);
         this.#unprobed.delete(part);
       } else this.#votes.delete(part);
     }
+  }
+
+  #newVote(part: Part): PartVote {
+    return new PartVote(part, undefined, this.#options.usualQualityOf?.(part));
   }
 
   /** A part that is absent after a restart was removed, as kube-proxy is by some network plugins. */
