@@ -86,6 +86,15 @@ it('tells nodes of one name apart', () => {
   expect(findingsOf(view(twins)).map(({ name }) => name)).toEqual(['bbbbbbbb · web']);
 });
 
+it('a machine has its plain name if the other machine of that name has left for good', () => {
+  const nodes = [
+    { id: 'a'.repeat(64), name: 'db' },
+    { id: 'b'.repeat(64), name: 'web', state: 'failed' as const },
+    { id: 'c'.repeat(64), name: 'web', state: 'left' as const, stopReason: 'retired' as const },
+  ];
+  expect(findingsOf(view(nodes)).map(({ name }) => name)).toEqual(['web']);
+});
+
 it('reports a node that shut down after five minutes, and never one that is retired', () => {
   const left = (stopReason: string, ageSeconds: number) =>
     ({ state: 'left', stopReason, ageSeconds, leftSince: '2026-12-18T14:55:00Z' }) as const;

@@ -180,13 +180,14 @@ function placeFinding(report: WorkloadReport, cluster: ReportedCluster, view: Fi
   };
 }
 
-/** Returns the node of each machine of a cluster. A live node takes precedence over its predecessors. */
+/** Returns the node of each machine of a cluster. A live node, or else the last node that ran, replaces its predecessors. */
 function nodesByMachine({ members }: ReportedCluster, { nodes }: FinderView): ReadonlyMap<string, string> {
   const memberIds = new Set(members);
   const byMachine = new Map<string, string>();
-  for (const { id, labels, state } of nodes) {
+  const absent = nodes.filter(({ state }) => state !== 'alive').sort((a, b) => b.ageSeconds - a.ageSeconds);
+  for (const { id, labels } of [...absent, ...nodes.filter(({ state }) => state === 'alive')]) {
     const machine = memberIds.has(id) ? labels['machine'] : undefined;
-    if (machine !== undefined && (state === 'alive' || !byMachine.has(machine))) byMachine.set(machine, id);
+    if (machine !== undefined) byMachine.set(machine, id);
   }
   return byMachine;
 }
