@@ -176,6 +176,7 @@ export const portUnitGraph: GraphSource = ({ nodes, record }) => ({
     if (type !== 'port') return [];
     if (node === '')
       return nodes
+        .filter(({ stopReason }) => stopReason !== 'retired')
         .filter(({ id }) => record(expectationsKind, id)?.expectations.some((item) => isPort(item, name)))
         .map(({ id }) => ({ subject: subjectId('port', id, name), pool: 'listeners' }));
     const units = (record(portUnitsKind, node) ?? []).filter(({ port }) => port === name);

@@ -145,7 +145,7 @@ export interface ApplicationMap {
 }
 
 export interface MapSource extends Pick<FinderView, 'record'> {
-  readonly nodes: readonly Pick<FinderView['nodes'][number], 'id' | 'state'>[];
+  readonly nodes: readonly Pick<FinderView['nodes'][number], 'id' | 'state' | 'stopReason'>[];
 }
 
 /** A node that is absent cannot see attempts, so its edges count as idle. */
@@ -153,9 +153,10 @@ export const applicationMapOf = derived((view: MapSource): ApplicationMap => {
   const byCaller = new Map<string, Call[]>();
   const byService = new Map<string, Call[]>();
   const listeners = new Map<string, { node: NodeId; ports: readonly number[] }[]>();
-  for (const { id: node, state } of view.nodes)
+  for (const { id: node, state, stopReason } of view.nodes)
     for (const { owner, ports, uses } of view.record(podEdgesKind, node) ?? []) {
-      if (ports.length > 0) append(listeners, owner, { node, ports });
+      // The calls of a retired machine stay for the pods' next machine, but that machine's pods serve nobody.
+      if (ports.length > 0 && stopReason !== 'retired') append(listeners, owner, { node, ports });
       for (const use of uses) {
         const call: Call = { ...use, caller: owner, node, ...(state === 'failed' && { state: 'idle' }) };
         append(byCaller, owner, call);

@@ -95,6 +95,8 @@ export class Examiner {
       () => this.#run(true),
     );
     context.network.onRecord(serviceReportsKind, (node, reports) => {
+      // The edge to a new node may be learned only during a wait, after the search for a cause has passed this node.
+      if (this.isStarting && node !== context.self.id && reports.some(({ waits }) => waits.length > 0)) this.wake();
       const stuck = reports.filter(({ waits }) => waits.some(({ isStuck }) => isStuck));
       if (stuck.length === 0) return void this.#stuckClients.delete(node);
       this.#stuckClients.set(node, stuck);
