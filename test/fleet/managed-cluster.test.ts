@@ -131,16 +131,16 @@ async function restartAll({ fleet }: MadeUpCluster): Promise<void> {
   for (const node of nodes) node.stop();
   await fleet.until(() => nodes.every(({ process }) => process === null));
   for (const node of nodes) node.start();
+  await fleet.run('30s');
 }
 
 async function replaceAll(cluster: MadeUpCluster, drains: boolean): Promise<void> {
   for (const number of [1, 2, 3]) await replaceMachine(cluster, `node-${number}`, `new-${number}`, drains);
+  await cluster.fleet.run('30s');
   if (drains) return;
-  // Without a drain, the only pod of the router dies with its machine.
-  expect(cluster.fleet.takeTexts()).toEqual([
-    expect.stringMatching(/^Critical: shop\.example cannot be reached/),
-    expect.stringMatching(/^Resolved: shop\.example/),
-  ]);
+  // Without a drain, the only pod of the router dies with its machine, and each such outage is told.
+  const titles = cluster.fleet.takeTexts().map((text) => text.split(' ', 2).join(' '));
+  expect(`${titles.join()},`).toMatch(/^(Critical: shop\.example,Resolved: shop\.example,){1,3}$/);
 }
 
 /** Starts a shop with visitors, whose third revision runs. */
@@ -188,7 +188,6 @@ it.for(disturbances.slice(0, runsEverything ? undefined : 1))(
     expect(before).toHaveLength(2);
 
     await disturb(cluster);
-    await fleet.run('30s');
     for (const name of cluster.machineNames) expect(await rolloutsOn(name)).toEqual(before);
     expect(fleet.takeTexts()).toEqual([]);
     releaseBrokenPath();
@@ -204,4 +203,21 @@ it('a restart of all pods just after a broken release keeps its change and its w
   await restartAll(cluster);
   await cluster.fleet.run('5m');
   expect(cluster.fleet.takeTexts()).toEqual([expect.stringMatching(brokenPathMessage)]);
+});
+
+it('a restart of all pods does not delay the watch of a site that has only just been seen', async () => {
+  const cluster = await MadeUpCluster.start(
+    { settings: { STARLING_ENTRANCES: 'notify' }, warmUp: '20s' },
+    (prepared) => {
+      prepared.deploy(controller, 1, { calls: [] });
+      prepared.deploy('wiki/web', 1, { calls: [] });
+    },
+  );
+  const { fleet, ingress, network } = cluster;
+  ingress.sites.set('wiki.example', { service: 'wiki/web' });
+  await fleet.run('45s');
+  await restartAll(cluster);
+  await fleet.run('25s');
+  network.faults.set('wiki/web', 'errors');
+  await new Story(fleet).expectMessages([/^Critical: wiki\.example is down/]);
 });

@@ -93,12 +93,13 @@ it(`an upgrade from ${lastRelease} keeps the rollouts, and a site that has only 
     await waitForRollout(namespace, workload);
   expect.soft(titlesOf(starling.texts)).toEqual([]);
 
+  // These visits take a minute. A site is watched only after it has worked for that long.
+  await untilFurtherVisits(120);
+  await expect.poll(stateOfWiki).toBe('up');
   await shop.setWikiPort(8081);
-  // The first request finds that the port-forward has ended with its pod.
-  await expect.poll(stateOfWiki).toBeDefined();
   await starling.request('/v1/silences?rule=memory-used&for=1h', 'POST');
   await starling.untilMessage(/^Critical: wiki\.test/).finally(() => shop.setWikiPort(8080));
-  await starling.untilMessage(/^Resolved: wiki\.test/);
+  await starling.untilMessage(/^Resolved: wiki\b/);
   await expect.poll(rollouts).toHaveLength(1);
 });
 

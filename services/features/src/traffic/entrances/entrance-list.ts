@@ -61,6 +61,12 @@ export function agreedPast(name: string, others: readonly ReadonlyMap<string, En
   return said.find((one) => one.usual !== 'none' && (others.length === 1 || isConfirmed(one)));
 }
 
+/** Returns true if the list of a cluster has an entrance that has neither proved itself nor kept failing. */
+export function wasProvingItself(name: string, { scope, entrances, notes }: EntranceList): boolean {
+  const isUnproven = entrances.some((entrance) => entrance.name === name && entrance.usual === 'none');
+  return scope !== '' && isUnproven && notes?.unwatched.some((site) => site.name === name) !== true;
+}
+
 export function needsRestoring({ entrances, notes }: EntranceList): boolean {
   return entrances.length > 0 || notes?.unwatched[0]?.loss !== undefined;
 }

@@ -76,6 +76,11 @@ export class EntrancePast implements Learned {
     return this.usual === 'none' && this.#unprovenCount >= 2;
   }
 
+  /** Lets the next good answer complete a proof that an earlier run of this node has begun. */
+  resumeProof(nowMs: number): void {
+    if (this.usual === 'none') this.#steady = { kind: 'found', sinceMs: nowMs - steadyMs.found };
+  }
+
   /** Returns the shortest pause before the next request. */
   pauseMs(nowMs: number): number {
     const muteMs = this.usual === 'none' ? nowMs - (this.#muteSinceMs ?? nowMs) : 0;

@@ -32,6 +32,7 @@ import {
   needsRestoring,
   rankEntrances,
   withNotes,
+  wasProvingItself,
 } from './entrance-list.js';
 import { EntrancePast, type Learned } from './entrance-past.js';
 import { EntranceRequest, type VisitResult } from './entrance-request.js';
@@ -369,10 +370,12 @@ export class OwnEntrances {
     const { name, variantOf } = declaration;
     const request = new EntranceRequest(inherited?.usesTls);
     const check = checkOfEntrance({ name, ...request.routeOf(declaration) }, source.scope !== '');
+    const past = new EntrancePast(inherited ?? this.#removed.get(name)?.learned, clock.now().wallMs);
+    if (isAtStart && wasProvingItself(name, this.#list)) past.resumeProof(clock.now().wallMs);
     return {
       declaration,
       check: variantOf === undefined ? check : { ...check, limits: variantLimits },
-      past: new EntrancePast(inherited ?? this.#removed.get(name)?.learned, clock.now().wallMs),
+      past,
       request,
       signs: new SecondSigns(() => currentViewOf(network), inherited),
       turn,
