@@ -35,7 +35,8 @@ it.runIf(canRun)('the printed remedies leave no gap', async () => {
   const site = await Site.open(2);
   const engine = await Engine.start(site, 2);
   await buildImages(engine);
-  await engine.makeImage('caddy:2', [], `cp -L ${findProgram('caddy')} usr/local/bin`);
+  // Caddy needs the dynamic loader, which `ldd` lists only for a program with libraries.
+  await engine.makeImage('caddy:2', ['/bin/true'], `cp -L ${findProgram('caddy')} usr/local/bin`);
   const nginx = { image: 'nginx:stable-alpine', command: 'nginx', volumes: ['.:/etc/nginx'], ports: ['8001:80'] };
   const caddy = {
     image: 'caddy:2',

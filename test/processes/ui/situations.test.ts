@@ -192,17 +192,17 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     ['tiers', [/postgres on postgres-\S+ is down(?=.*port 5432 ).*api-\S+ and checkout-/s], ['postgres']],
     [
       'shop-path',
-      [/app-1 cannot reach port 5432 .*checkout.*nftables\.service was restarted.*on app-1: nc -vz db-1 5432/s],
+      [/checkout is down.*app-1 cannot reach port 5432 .*nftables\.service was restarted.*on app-1: nc -vz db-1 5432/s],
       ['checkout on app-1 needs postgresql on db-1'],
     ],
     [
       'shop-workload',
-      [/shop\/pay is down.*payments.*0 of 2 pods.*was rolled out.*kubectl -n shop describe pods pay/s],
+      [/payments is down.*shop\/pay is down.*0 of 2 pods.*was rolled out.*kubectl -n shop describe pods pay/s],
       ['pay'],
     ],
     [
       'shop-two-faults',
-      [/postgresql on db-1 is down.*checkout, shop.*database/s, /app-2: memory .*was restarted/s],
+      [/shop is down.*postgresql on db-1 is down.*checkout.*database/s, /app-2: memory .*was restarted/s],
       ['postgresql'],
     ],
   ])('has a card for each incident, and marks the cause in the picture: %s', async (situation, cards, causes) => {
