@@ -96,20 +96,21 @@ it('the replacement of all machines pages nobody, and keeps incidents, silences 
   });
   const { fleet, network, ingress } = cluster;
   const { expectMessages } = new Story(fleet);
-  network.faults.set('blog/app', 'errors');
+  // This incident has a cause and a victim.
+  network.faults.set('blog/app', 'wrong selector');
   await expectMessages([/^Critical: blog\.example is down/]);
   network.faults.delete('blog/app');
-  await expectMessages([/^Resolved: blog\.example/]);
+  await expectMessages([/^Resolved: blog\b/]);
   network.faults.set('wiki/app', 'errors');
   await expectMessages([/^Critical: wiki\.example is down/]);
   await fleet.api('addSilence', { query: { rule: 'check:docs.example', for: '2h' } });
   const incidents = async (): Promise<string[]> =>
     (await fleet.api('listIncidents')).incidents
-      .filter(({ finding }) => finding.isQuiet !== true && /^(blog|wiki)\./.test(finding.name))
-      .map(({ id, title, outcome }) => `${id} ${title} ${outcome}`)
+      .filter(({ finding }) => finding.isQuiet !== true && /^(blog|wiki)\b/.test(finding.name))
+      .map(({ id, incidentId, title, outcome }) => `${id} of ${incidentId} ${title} ${outcome}`)
       .sort();
   const before = await incidents();
-  expect(before).toHaveLength(2);
+  expect(before).toHaveLength(3);
 
   for (const number of [1, 2, 3]) await replaceMachine(cluster, `node-${number}`, `new-${number}`);
   // Only a node that knows the usual answer takes status 404 for an outage.

@@ -122,7 +122,7 @@ it('the replacement of all machines pages nobody, and leaves the past as it was'
   // These visits take half a minute.
   await untilFurtherVisits(60);
   expect.soft(titlesOf(starling.texts.slice(told))).toEqual([]);
-  expect.soft(pastBefore.outages).toEqual([expect.stringMatching(/: resolved$/)]);
+  expect.soft(pastBefore.outages).toContain('wiki.test is down: resolved');
   expect.soft(await readPast()).toEqual(pastBefore);
 });
 

@@ -4,7 +4,7 @@
  * A node logs only the incidents that it sees, and its log is deleted with its machine. So a node hands on summaries of its
  * ended incidents, and adds the summaries that two peers have to its own log.
  */
-import { groupBy, parseIncidentId, printable } from '@starling/contract';
+import { type Finding, groupBy, parseIncidentId, printable } from '@starling/contract';
 import type { FeatureContext } from '../../core/feature.js';
 import { completeFinding } from '../../core/finder.js';
 import { kindOf } from '../../core/finding-kinds.js';
@@ -12,29 +12,36 @@ import { describeIncident, findIncident, type LoggedIncident } from '../../core/
 import { type StateDeclaration, stored } from '../../core/state.js';
 import { type EndedIncident, outcomes, severities, subjectTypes } from '../../records/kubernetes/ended-incidents.js';
 
+/** The fields that join a cause and its victims into one incident. */
+type Membership = Pick<Finding, 'role' | 'incident' | 'causeKey'>;
+type Summary = EndedIncident & Membership;
+
 const maxIncidents = 1_000;
 const maxSummaryBytes = 500_000;
 
 /** The incident log has its own files, so this declaration gives only the form in which the summaries are handed on. */
-const endedIncidents: StateDeclaration<readonly EndedIncident[]> = {
+const endedIncidents: StateDeclaration<readonly Summary[]> = {
   content: 'ended incidents',
   name: 'ended-incidents',
   maxBytes: 2 ** 20,
   schema: stored.list(
-    stored.object({
-      id: stored.text,
-      startMs: stored.time,
-      endMs: stored.time,
-      outcome: { enum: outcomes },
-      severity: { enum: severities },
-      subjectType: { enum: subjectTypes },
-      node: stored.text,
-      name: stored.text,
-      cause: stored.text,
-      findingId: stored.text,
-      title: stored.text,
-      text: stored.text,
-    }),
+    stored.object(
+      {
+        id: stored.text,
+        startMs: stored.time,
+        endMs: stored.time,
+        outcome: { enum: outcomes },
+        severity: { enum: severities },
+        subjectType: { enum: subjectTypes },
+        node: stored.text,
+        name: stored.text,
+        cause: stored.text,
+        findingId: stored.text,
+        title: stored.text,
+        text: stored.text,
+      },
+      { role: { enum: ['cause', 'affected'] }, incident: stored.text, causeKey: stored.text },
+    ),
   ),
 };
 
@@ -53,13 +60,13 @@ export function handOverIncidents({
 }
 
 /** Returns the newest critical incidents, and then the newest warnings, as far as they fit. */
-export function summariesOf(logged: readonly LoggedIncident[]): EndedIncident[] {
+export function summariesOf(logged: readonly LoggedIncident[]): Summary[] {
   const rankOf = ({ finding }: LoggedIncident): number => Number(finding.severity !== 'critical');
   let bytes = 0;
   return logged
-    .filter(({ outcome, finding: { cause, role, isQuiet } }) => {
-      const isOwnIncident = role !== 'affected' && isQuiet !== true && kindOf(cause).isTransient !== true;
-      return outcome !== 'open' && isOwnIncident;
+    .filter(({ outcome, finding: { cause, isQuiet } }) => {
+      const isAlerting = isQuiet !== true && kindOf(cause).isTransient !== true;
+      return outcome !== 'open' && isAlerting;
     })
     .sort((a, b) => rankOf(a) - rankOf(b) || b.startMs - a.startMs)
     .slice(0, maxIncidents)
@@ -67,7 +74,7 @@ export function summariesOf(logged: readonly LoggedIncident[]): EndedIncident[] 
     .filter((summary) => (bytes += Buffer.byteLength(JSON.stringify(summary))) <= maxSummaryBytes);
 }
 
-function summaryOf(incident: LoggedIncident): EndedIncident {
+function summaryOf(incident: LoggedIncident): Summary {
   const { id, startMs, lastMs, outcome, finding } = incident;
   const { severity, subject, node, name, cause, text } = finding;
   return {
@@ -83,6 +90,15 @@ function summaryOf(incident: LoggedIncident): EndedIncident {
     findingId: finding.id,
     title: describeIncident(incident, lastMs).title ?? '',
     text,
+    ...membershipOf(finding),
+  };
+}
+
+function membershipOf({ role, incident, causeKey }: Membership): Membership {
+  return {
+    ...(role !== undefined && { role }),
+    ...(incident !== undefined && parseIncidentId(incident) !== null && { incident }),
+    ...(causeKey !== undefined && { causeKey }),
   };
 }
 
@@ -91,7 +107,7 @@ function summaryOf(incident: LoggedIncident): EndedIncident {
  * @param lists the summaries of each peer
  */
 export function incidentsToAdopt(
-  lists: readonly (readonly EndedIncident[])[],
+  lists: readonly (readonly Summary[])[],
   logged: readonly LoggedIncident[],
   nowMs: number,
 ): LoggedIncident[] {
@@ -117,15 +133,15 @@ function overlap(known: LoggedIncident, other: LoggedIncident): boolean {
   return known.id === other.id || (known.startMs <= other.lastMs && other.startMs <= known.lastMs);
 }
 
-function isPlausible({ id, startMs, endMs, node, subjectType }: EndedIncident, nowMs: number): boolean {
+function isPlausible({ id, startMs, endMs, node, subjectType }: Summary, nowMs: number): boolean {
   const hasSubject = subjectType === 'node' ? /^[\da-f]{64}$/.test(node) : node === '';
   return hasSubject && parseIncidentId(id) !== null && startMs <= endMs && endMs <= nowMs;
 }
 
-function incidentOf(summary: EndedIncident): LoggedIncident {
+function incidentOf(summary: Summary): LoggedIncident {
   const { id, startMs, endMs, outcome, severity, subjectType, node, name, cause, findingId, title, text } = summary;
   const subject = node === '' ? { type: subjectType, nodes: [], name } : node;
   const draft = { subject, cause: printable(cause), id: printable(findingId), severity, text };
-  const finding = completeFinding(draft, { nameOf: () => printable(name) });
+  const finding = { ...completeFinding(draft, { nameOf: () => printable(name) }), ...membershipOf(summary) };
   return { id, startMs, lastMs: endMs, outcome, source: 'recorded', finding, steps: [], toldTitle: printable(title) };
 }
