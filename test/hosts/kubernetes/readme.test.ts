@@ -72,7 +72,7 @@ describe.runIf(isDisposable)(`the installation of the README${skipReason}`, () =
     const lineOfNotes = (words: string): string =>
       installed.stdout.split('\n').find((line) => line.includes(words)) ?? 'false';
     expect(await run('sh', ['-c', lineOfNotes('rollout status')])).toMatchObject({ status: 0 });
-    const status = await outputOf(`${lineOfNotes('alias starling')}\nstarling status --json`);
+    const status = await outputOf(`${lineOfNotes('starling()')}\nstarling status --json`);
     for (const name of await machineNames()) expect(status).toContain(`"${name}"`);
 
     // The answers of the metrics ports show that the stranger can reach the pods, and that Prometheus can scrape them.

@@ -66,7 +66,11 @@ it.for([
   ['inflates beyond the size of its file', ['a'.repeat(3e6)]],
   ['has too many pages', hashes(16_000)],
 ] as const)('a copy that %s is left out with a warning', async ([, value]) => {
-  expect(await join({ value }, { value: ['a'] })).toEqual({ copies: [['a']], warnings: 1 });
+  expect(await join({ value }, { value: ['a'] }, { value: ['b'] })).toEqual({ copies: [['a'], ['b']], warnings: 1 });
+});
+
+it('one copy is not believed alone because the other copy is unreadable', async () => {
+  expect((await join({ value: [7] }, { value: ['a'] })).copies).toBeUndefined();
 });
 
 it('one of several copies can neither invent an entry nor choose its value', () => {

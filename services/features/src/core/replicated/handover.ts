@@ -120,7 +120,8 @@ export class Handover {
         this.#options.log.warn({ peer, err: error }, `A peer's copy of the ${declaration.content} is unreadable`);
       }
     }
-    if (copies.length === 0 || this.#isStopped) return;
+    // A lost page must not leave one peer to be believed alone.
+    if (copies.length < (fetched.size > 1 ? 2 : 1) || this.#isStopped) return;
     heir.adopt(copies);
     if (state.isSettled) return;
     state.isSettled = [...fetched.values()].some(([first]) => first.isSettled);

@@ -11,12 +11,15 @@ import { kindOf } from '../../core/finding-kinds.js';
 import { describeIncident, findIncident, type LoggedIncident } from '../../core/incidents/incident.js';
 import { type StateDeclaration, stored } from '../../core/state.js';
 import { type EndedIncident, outcomes, severities, subjectTypes } from '../../records/kubernetes/ended-incidents.js';
+import { machinesKind } from '../../records/kubernetes/machines-record.js';
 
 /** The fields that join a cause and its victims into one incident. */
 type Membership = Pick<Finding, 'role' | 'incident' | 'causeKey'>;
 type Summary = EndedIncident & Membership;
 
 const maxIncidents = 1_000;
+/** A new node gets the records of all watchers within this time. */
+const settleMs = 2_000;
 const maxSummaryBytes = 500_000;
 
 /** The incident log has its own files, so this declaration gives only the form in which the summaries are handed on. */
@@ -45,17 +48,25 @@ const endedIncidents: StateDeclaration<readonly Summary[]> = {
   ),
 };
 
-export function handOverIncidents({
-  handOver,
-  past,
-  clock,
-}: Pick<FeatureContext, 'handOver' | 'past' | 'clock'>): void {
-  handOver(endedIncidents, {
-    current: () => summariesOf(past.logged()),
-    adopt: (copies) => {
-      const lists = copies.map((copy) => copy.slice(0, maxIncidents));
-      past.adopt?.(incidentsToAdopt(lists, past.logged(), clock.now().wallMs));
-    },
+export function handOverIncidents(context: FeatureContext, scope: string): void {
+  const { network, past, clock, scheduler, self } = context;
+  const adopt = (copies: readonly (readonly Summary[])[]): void => {
+    const lists = copies.map((copy) => copy.slice(0, maxIncidents));
+    past.adopt?.(incidentsToAdopt(lists, past.logged(), clock.now().wallMs));
+  };
+  context.handOver(endedIncidents, { current: () => summariesOf(past.logged()), adopt });
+
+  // Release 0.7.0 has its summaries in a record instead. A pod without a lasting volume needs them during the upgrade.
+  let isDue = false;
+  network.onRecord(machinesKind, (_node, { ended = [] }) => {
+    if (isDue || ended.length === 0) return;
+    isDue = true;
+    scheduler.after(settleMs, () => {
+      isDue = false;
+      const others = network.statuses().filter(({ id, state }) => id !== self.id && state === 'alive');
+      const records = others.flatMap(({ id }) => network.record(machinesKind, id) ?? []);
+      adopt(records.filter((record) => record.scope === scope).map((record) => record.ended ?? []));
+    });
   });
 }
 

@@ -175,11 +175,14 @@ function reportsOf(known: Followed): WorkloadReport[] {
 }
 
 function differenceOf(run: Run, present: Declaration, known: Followed): ChangeFacts {
-  const { workload, manager, latestNumber, changedAtMs } = known;
+  const { workload, latestNumber, changedAtMs, runs } = known;
   const { source } = run;
   const hasReturned = run.template === templateOf(workload);
-  if ('difference' in source && changedAtMs === 0)
-    return hasReturned ? { ...source.difference, undo: '', argument: '', fields: [] } : source.difference;
+  const agreed = 'difference' in source && changedAtMs === 0 ? source.difference : undefined;
+  // A further rollout may have come while no watcher ran, and the agreed difference is then out of date.
+  const mayBeOutdated = hasReturned || runs.every(({ number }) => latestNumber > number + 1);
+  if (agreed !== undefined && !mayBeOutdated) return agreed;
+  const { manager } = agreed ?? known;
   const unknownFields = hasReturned ? [] : [unknownField];
   const fields = 'declaration' in source ? differencesOf(source.declaration, present) : unknownFields;
   const common = { ...noDetails, type: 'rollout', kind: workload.kind, manager } as const;

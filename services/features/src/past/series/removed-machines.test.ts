@@ -15,4 +15,17 @@ it('a machine is saved with its name and the time of its stop, once it is forgot
   expect(removed.list).toEqual([]);
   removed.onEvent({ type: 'member-forgotten', origin: 'a' }, 600_000);
   expect(saved()).toEqual([{ name: 'web-2', untilMs: 1_000 }]);
+
+  Object.assign(status, { name: 'web-3', leftSince: undefined });
+  removed.onEvent(
+    { type: 'member-changed', origin: 'a', state: 'suspect', previous: 'alive', incarnation: 1 },
+    700_000,
+  );
+  removed.onEvent({ type: 'member-forgotten', origin: 'a' }, 704_000);
+  // A peer knows the same removal, and an earlier removal.
+  removed.add([
+    { name: 'web-3', untilMs: 701_000 },
+    { name: 'web-1', untilMs: 500 },
+  ]);
+  expect(saved().map(({ name }) => name)).toEqual(['web-3', 'web-2', 'web-1']);
 });

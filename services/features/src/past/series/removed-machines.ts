@@ -38,7 +38,8 @@ export class RemovedMachines {
   onEvent(event: EngineEvent, nowMs: number): void {
     if (event.type === 'member-forgotten') return this.#remove(event.origin, nowMs);
     if (event.type !== 'member-changed') return;
-    if (event.state !== 'failed' && event.state !== 'left') return void this.#absent.delete(event.origin);
+    // A machine that Kubernetes has deleted is forgotten while it is still suspect.
+    if (event.state === 'alive') return void this.#absent.delete(event.origin);
     const { name = '', leftSince, missingSince } = this.#statuses().find(({ id }) => id === event.origin) ?? {};
     const since = leftSince ?? missingSince;
     this.#absent.set(event.origin, { name, untilMs: since === undefined ? nowMs : Date.parse(since) });

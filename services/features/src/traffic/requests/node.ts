@@ -108,7 +108,7 @@ export const requestsFeature: Feature<typeof settings> = {
       noteBlindSpot(context, 'real requests', 'STARLING_REQUESTS=false', 'switched-off');
     if (!requests || (finder === null && requestsFrom === null)) return hooks;
     const own = (counting = new Counting(context, scope, finder, await context.state(requestsFile)));
-    const usualOf = scope === '' ? undefined : await openUsualShares(context);
+    const usualOf = scope === '' ? undefined : await openUsualShares(context, scope);
     context.scheduler.every(stepMs, () => own.step(usualOf));
     return {
       ...hooks,

@@ -5,6 +5,7 @@
 import type { FeatureContext } from '../../core/feature.js';
 import { confirmedEntries } from '../../core/replicated/confirmed-entries.js';
 import { type StateDeclaration, stored } from '../../core/state.js';
+import { machinesKind } from '../../records/kubernetes/machines-record.js';
 import { type CountedRequests, requestCountsKind } from '../../records/request-counts.js';
 
 export interface UsualShares extends Pick<CountedRequests, 'name' | 'usual'> {
@@ -33,7 +34,7 @@ export const usualSharesFile: StateDeclaration<readonly UsualShares[]> = {
   ),
 };
 
-export async function openUsualShares(context: FeatureContext): Promise<UsualOf> {
+export async function openUsualShares(context: FeatureContext, scope: string): Promise<UsualOf> {
   const { network, clock } = context;
   const byName = new Map<string, UsualShares>();
   const isRecent = ({ atMs }: UsualShares): boolean => Math.abs(clock.now().wallMs - atMs) < keptMs;
@@ -57,7 +58,9 @@ export async function openUsualShares(context: FeatureContext): Promise<UsualOf>
       note(confirmed.filter(({ atMs }) => atMs <= clock.now().wallMs));
     },
   });
-  network.onRecord(requestCountsKind, (_node, counts) => {
+  network.onRecord(requestCountsKind, (node, counts) => {
+    // Another cluster of the network may have a counter of the same name.
+    if (network.record(machinesKind, node)?.scope !== scope) return;
     const atMs = Math.min(counts.atMs, Math.round(clock.now().wallMs));
     note(counts.counters.filter(hasLearnedInPod).map(({ name, usual }) => ({ name, usual, atMs })));
   });
