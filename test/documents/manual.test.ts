@@ -50,9 +50,9 @@ describe('the commands of the manual', () => {
     };
   }
 
-  /** Compose's service `admin` runs `starling` with the arguments that it gets. */
+  /** Compose's service `admin` runs `starling` with the arguments that it gets. A shell function only passes `"$@"` on. */
   const examplePattern =
-    /^ {4}(?:(?:\$|sudo|npx|ssh \S+|.* exec .*) )?(?:starling|docker .* --rm(?: -T)? admin) (.+)/gm;
+    /^ {4}(?:(?:\$|sudo|npx|ssh \S+|.* exec .*) )?(?:starling|docker .* --rm(?: -T)? admin) (?!"\$@")(.+)/gm;
   const examples = userPages.flatMap((page) =>
     Array.from(textOf(page).matchAll(examplePattern), ([, line = '']) => ({
       page,
