@@ -130,6 +130,7 @@ export class LogCounter {
   #noteProbe(line: string): void {
     this.#hasReadProbe = true;
     this.#unreadLines = this.#reader.read(line) ? 0 : this.#unreadLines + 1;
+    this.#hasReadLine ||= this.#unreadLines === 0;
   }
 
   /** Most lines have a good answer, whose client matters only if the line is sampled. */
