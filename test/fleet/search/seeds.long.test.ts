@@ -17,3 +17,8 @@ it('a seed gives the same run each time', async () => {
 it.each([510_013, 610_053])('an upgrade during the outage of seed %i brings no wrong cause', async (seed) => {
   expect(await expectRightAnswers({ ...scenarioOf(seed), circumstance: 'restarted' })).not.toEqual([]);
 });
+
+it('a site that recovers from a crash does not become the victim of an unused full disk', async () => {
+  const texts = await expectRightAnswers({ ...scenarioOf(720_102), circumstance: 'early' });
+  expect(texts.at(-1)).toMatch(/^Resolved: haproxy on host-1 runs again.*shop/s);
+});

@@ -339,8 +339,10 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
 
   #groupUnderCauses(problems: readonly Tracked[]): void {
     const nowMs = this.#now.monotonicMs;
-    const causeOf = ({ state, finding }: Tracked): Tracked | undefined =>
-      state === 'firing' ? this.#open.get(finding.causeKey ?? '') : undefined;
+    const causeOf = (problem: Tracked): Tracked | undefined =>
+      problem.state === 'firing' && !isGuessDuringRecovery(problem)
+        ? this.#open.get(problem.finding.causeKey ?? '')
+        : undefined;
     const formerRoots = new Set<Tracked>();
     for (const problem of problems)
       if (holds(latenessExplainsNothing, problem, this.#exceptions)) this.#dissolve(problem, problems);
@@ -435,6 +437,11 @@ function isUnprovenPort(problem: Problem, harming: ReadonlySet<Problem>): boolea
     parseSubject(about).type === 'path' &&
     String(factsOf(root.finding).port) === parseSubject(problem.finding.about ?? '').name;
   return harming.has(root) && (root === problem || isOfItsClients);
+}
+
+/** A victim whose cause has just ended is probably recovering, so a merely possible cause does not take the victim over. */
+function isGuessDuringRecovery(problem: Problem): boolean {
+  return problem.finding.certainty === 'possible' && rootOf(problem).state === 'ended';
 }
 
 function isOutageOfSite({ finding }: Problem): boolean {
