@@ -296,7 +296,7 @@ export class IncidentLog {
     const worst = compareBadness(known.finding, problem.worst) > 0 ? known.finding : problem.worst;
     const isPaused = isTransient(finding) && !isTransient(worst);
     const latest = isPaused ? known.finding : { ...kept, ...finding };
-    const toldTitle = isPaused ? known.toldTitle : this.#titles.titleOf(known, problem, isFiring);
+    const toldTitle = isPaused ? known.toldTitle : this.#titles.titleOf(known, problem, isFiring, nowMs);
     if (toldTitle !== known.toldTitle && finding.notified !== undefined) this.onTitleSent();
     const incident: LoggedIncident = {
       ...known,

@@ -21,7 +21,7 @@ function outageOf(sites: readonly string[], revision?: number): Finding[] {
 }
 
 /** Shows each list of findings to a log twice, and returns the title of the database's entry after each list. */
-function titlesAfter(steps: readonly (readonly Finding[] | 'restart')[]): (string | undefined)[] {
+function titlesAfter(steps: readonly (readonly Finding[] | 'restart')[], roundMs = 20_000): (string | undefined)[] {
   let now = { wallMs: startMs, monotonicMs: 0 };
   let log = new IncidentLog(now, () => undefined);
   let tracker = new ProblemTracker(now, () => 0);
@@ -33,7 +33,7 @@ function titlesAfter(steps: readonly (readonly Finding[] | 'restart')[]): (strin
       log.restore(saved);
     } else
       for (let round = 0; round < 2; round++) {
-        now = { wallMs: now.wallMs + 20_000, monotonicMs: now.monotonicMs + 20_000 };
+        now = { wallMs: now.wallMs + roundMs, monotonicMs: now.monotonicMs + roundMs };
         const network = { asOf: { node: 'a' }, nodes: [{ id: 'a', state: 'alive' }] };
         log.update(tracker.update({ ...network, findings: step } as never, now), now);
       }
@@ -61,4 +61,9 @@ it('an incident has the title of its last message, while its victims recover, af
 it('an incident without a message keeps the title with its widest harm', () => {
   const steps = [[], ['app'], ['shop', 'app'], ['app'], []].map((sites) => outageOf(sites));
   expect(titlesAfter([...steps, []])).toEqual(['database is down', ofApp, ofShop, ofShop, ofShop, ofShop]);
+});
+
+it('a node that hears of a message just before or after it sees the widest harm keeps the title of that message', () => {
+  expect(titlesAfter([outageOf(['app'], 1), outageOf(['shop', 'app'], 1)], 1_000).at(-1)).toBe(ofShop);
+  expect(titlesAfter([outageOf(['shop', 'app']), outageOf(['app'], 1)], 1_000).at(-1)).toBe(ofShop);
 });

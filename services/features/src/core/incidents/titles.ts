@@ -6,25 +6,44 @@ import { describeIncidentTitle, type Finding } from '@starling/contract';
 import type { LoggedIncident } from './incident.js';
 import type { Problem } from './problem.js';
 
+/** The news of a message can reach a node this long before the votes on which the title of that message rests. */
+const voteLagMs = 5_000;
+
 export class KeptTitles {
-  /** For each problem without a message, the key of the harm that its kept title names. */
-  readonly #harmKeys = new WeakMap<Problem, string>();
+  /** For each problem, the key of the harm that its kept title names. */
+  readonly #harmKeys = new WeakMap<Problem, string | undefined>();
+  /** For each problem, the Unix time at which this node has learned of its last message. */
+  readonly #toldAtMs = new WeakMap<Problem, number>();
 
   /**
    * Returns the title of the last message. Without a message, it returns the last title whose harm had not begun to recede.
    * @param isFiring tells by a finding's key whether that finding is listed now
    */
-  titleOf(entry: LoggedIncident, problem: Problem, isFiring: (key: string) => boolean): string | undefined {
+  titleOf(
+    entry: LoggedIncident,
+    problem: Problem,
+    isFiring: (key: string) => boolean,
+    nowMs: number,
+  ): string | undefined {
     const { finding } = problem;
     const { toldTitle } = entry;
     const before = entry.finding.notified;
-    if (finding.notified !== undefined)
-      return toldTitle === undefined || isNewMessage(finding, before) ? describeIncidentTitle(finding) : toldTitle;
     const harmKey = this.#harmKeys.get(problem);
-    if (before !== undefined || finding.harm === undefined || (harmKey !== undefined && !isFiring(harmKey)))
-      return toldTitle;
-    this.#harmKeys.set(problem, finding.harm.key);
-    return describeIncidentTitle(finding);
+    const hasReceded = harmKey !== undefined && !isFiring(harmKey);
+    if (finding.notified !== undefined && (toldTitle === undefined || isNewMessage(finding, before))) {
+      this.#toldAtMs.set(problem, nowMs);
+      // After a quick repair, the news of the first message can arrive when the outermost harm is already over.
+      return before === undefined && hasReceded ? toldTitle : this.#take(problem);
+    }
+    if (finding.harm === undefined || hasReceded) return toldTitle;
+    const isWider = harmKey !== undefined && harmKey !== finding.harm.key;
+    const isCatchingUp = isWider && nowMs - (this.#toldAtMs.get(problem) ?? 0) <= voteLagMs;
+    return before === undefined || isCatchingUp ? this.#take(problem) : toldTitle;
+  }
+
+  #take(problem: Problem): string {
+    this.#harmKeys.set(problem, problem.finding.harm?.key);
+    return describeIncidentTitle(problem.finding);
   }
 }
 
