@@ -43,10 +43,10 @@ export function formatOverview(commands: readonly Command[]): string {
     '',
     ...otherGroups.map((group) => `${`${group}:`.padEnd(16)}${namesIn(group)}`),
     '',
-    `${commandName()} help <command>   explains one command`,
-    `${commandName()} help all         explains all commands and the exit codes`,
+    `${commandName()} help <command>   explains one command, or "all" with exit codes`,
     `${commandName()} demo             runs a network to try on this machine`,
-    '  -V, --version  show the version;  -h, --help  show this help',
+    '  -V, --version  show the version',
+    '  -h, --help     show this help',
   ];
   return `${lines.join('\n')}\n`;
 }
