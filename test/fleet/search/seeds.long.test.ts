@@ -1,5 +1,6 @@
 /** The seeds of the search that take too long for the gate. */
 import { expect, it } from 'vitest';
+import { clusterScenarioOf } from './cluster/generator.js';
 import { expectRightAnswers } from './expect.js';
 import { scenarioOf } from './generator.js';
 import { play } from './scenario.js';
@@ -21,4 +22,9 @@ it.each([510_013, 610_053])('an upgrade during the outage of seed %i brings no w
 it('a site that recovers from a crash does not become the victim of an unused full disk', async () => {
   const texts = await expectRightAnswers({ ...scenarioOf(720_102), circumstance: 'early' });
   expect(texts.at(-1)).toMatch(/^Resolved: haproxy on host-1 runs again.*shop/s);
+});
+
+it('the last errors of a caller neither reopen an ended incident nor take the site from its workload', async () => {
+  const texts = await expectRightAnswers({ ...clusterScenarioOf(731_009), circumstance: 'twice' });
+  expect(texts[1]).toMatch(/^Resolved: shop\/pay is no longer down.*until then: shop,/s);
 });

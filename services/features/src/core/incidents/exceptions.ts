@@ -82,12 +82,13 @@ export const restartContinuesIncident: Exception<{ readonly former: Finding; rea
   reason:
     'A killed application runs again at 09:01 and needs 50 s to start, so the errors that its clients log meanwhile are no new incident.',
   mends: 'Story: errors during a slow start of its application are no second incident',
-  applies: ({ former, next }) =>
-    kindOf(former.cause).isSeenAtOnce === true &&
-    kindOf(former.cause).serviceState !== undefined &&
-    factsOf(next).symptom !== undefined &&
+  applies: ({ former, next }) => {
     // A client's error line often does not name the port of its server, so the client itself then seems to be at fault.
-    (isPartOfCause(next, former) || next.cause === 'service-errors'),
+    const isErrorOfClient = next.cause === 'service-errors';
+    if (former.cause === 'workload-down') return isErrorOfClient;
+    const hadEnded = kindOf(former.cause).isSeenAtOnce === true && kindOf(former.cause).serviceState !== undefined;
+    return hadEnded && factsOf(next).symptom !== undefined && (isPartOfCause(next, former) || isErrorOfClient);
+  },
 };
 
 export const trackerExceptions: readonly NamedException[] = [

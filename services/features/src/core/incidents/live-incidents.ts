@@ -8,18 +8,24 @@ import type { LoggedIncident } from './incident.js';
 const settlingMs = 15_000;
 
 export class LiveIncidents {
-  /** When each incident last had an open entry, on the monotonic clock. */
+  /** When each entry and each incident was last open, on the monotonic clock. */
   readonly #openAtMs = new Map<string, number>();
 
   /** Call this method before each change of the log, with the entries that are open. */
   update(open: readonly LoggedIncident[], nowMs: number): void {
-    for (const entry of open) this.#openAtMs.set(entry.id, nowMs).set(entry.finding.incident ?? entry.id, nowMs);
-    for (const [id, atMs] of this.#openAtMs) if (nowMs - atMs > settlingMs) this.#openAtMs.delete(id);
+    for (const entry of open) for (const key of keysOf(entry)) this.#openAtMs.set(key, nowMs);
+    for (const [key, atMs] of this.#openAtMs) if (nowMs - atMs > settlingMs) this.#openAtMs.delete(key);
   }
 
   /** An entry with the outcome `unknown` is never final, because nobody has seen its end. */
-  isFinal({ id, outcome, finding }: LoggedIncident): boolean {
+  isFinal(entry: LoggedIncident): boolean {
+    const { outcome } = entry;
     if (outcome === 'open' || outcome === 'unknown') return false;
-    return !this.#openAtMs.has(id) && !this.#openAtMs.has(finding.incident ?? id);
+    return !keysOf(entry).some((key) => this.#openAtMs.has(key));
   }
+}
+
+/** An ended incident can have the id of a former victim whose entry is still open, so the two kinds of ids stay apart. */
+function keysOf({ id, finding }: LoggedIncident): string[] {
+  return [`entry ${id}`, `incident ${finding.incident ?? id}`];
 }
