@@ -30,7 +30,9 @@ const packages = 'test/processes/package';
 const incidents = 'test/hosts/incidents';
 const kubernetes = 'test/hosts/kubernetes';
 const variants = `${kubernetes}/variants.test.ts`;
-const namedFaults = ['causes', 'kubernetes', 'application', 'circumstances'].map((name) => `test/fleet/${name}.test.ts`);
+const namedFaults = ['causes', 'kubernetes', 'application', 'circumstances'].map(
+  (name) => `test/fleet/${name}.test.ts`,
+);
 
 const processTools = ['ip', 'ps'];
 const hostTools = [...processTools, 'nft', 'mkfs.ext4'];
@@ -253,7 +255,8 @@ export const stages = [
           'test/fleet/week/',
           'test/fleet/search/seeds.long.test.ts',
           'test/fleet/many-workloads.long.test.ts',
-          'test/fleet/exceptions.long.test.ts', 'test/fleet/returns.long.test.ts',
+          'test/fleet/exceptions.long.test.ts',
+          'test/fleet/returns.long.test.ts',
         ],
       },
     ],
