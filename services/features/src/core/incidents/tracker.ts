@@ -339,10 +339,10 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
 
   #groupUnderCauses(problems: readonly Tracked[]): void {
     const nowMs = this.#now.monotonicMs;
-    const causeOf = (problem: Tracked): Tracked | undefined =>
-      problem.state === 'firing' && !isGuessDuringRecovery(problem)
-        ? this.#open.get(problem.finding.causeKey ?? '')
-        : undefined;
+    const causeOf = (problem: Tracked): Tracked | undefined => {
+      const cause = problem.state === 'firing' ? this.#open.get(problem.finding.causeKey ?? '') : undefined;
+      return cause === undefined || isGuessDuringRecovery(problem, cause) ? undefined : cause;
+    };
     const formerRoots = new Set<Tracked>();
     for (const problem of problems)
       if (holds(latenessExplainsNothing, problem, this.#exceptions)) this.#dissolve(problem, problems);
@@ -439,9 +439,10 @@ function isUnprovenPort(problem: Problem, harming: ReadonlySet<Problem>): boolea
   return harming.has(root) && (root === problem || isOfItsClients);
 }
 
-/** A victim whose cause has just ended is probably recovering, so a merely possible cause does not take the victim over. */
-function isGuessDuringRecovery(problem: Problem): boolean {
-  return problem.finding.certainty === 'possible' && rootOf(problem).state === 'ended';
+/** A victim whose cause has just ended is probably recovering, so an older fault that is merely possible does not take over. */
+function isGuessDuringRecovery(victim: Tracked, cause: Tracked): boolean {
+  const { end } = rootOf(victim);
+  return victim.finding.certainty === 'possible' && end !== null && cause.addedAtMs < victim.linkedAtMs;
 }
 
 function isOutageOfSite({ finding }: Problem): boolean {
