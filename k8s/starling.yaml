@@ -501,7 +501,7 @@ spec:
                   fieldPath: spec.nodeName
             - name: STARLING_CLUSTER
               value: starling
-            - name: STARLING_HELM_RELEASE
+            - name: HELM_RELEASE_OF_STARLING
               value: starling/starling
             - name: STARLING_NAME
               value: $(NODE_NAME)

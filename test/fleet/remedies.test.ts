@@ -47,7 +47,7 @@ it('on Kubernetes, each edit of the policy is one helm upgrade, whose check clos
     STARLING_REQUESTS: 'false',
     STARLING_OPERATOR_KEYS: '',
     STARLING_POLICY: policyFile,
-    STARLING_HELM_RELEASE: 'ops/watch',
+    HELM_RELEASE_OF_STARLING: 'ops/watch',
   };
   const { fleet } = await MadeUpCluster.start({ settings, warmUp: '10s' }, (cluster) => {
     cluster.ingress.sites.set('shop.example', { service: 'shop/web', status: 401 });

@@ -357,7 +357,9 @@ export function readSettings(
   environment: Readonly<Record<string, string | undefined>>,
   args: readonly string[],
 ): Settings {
-  const { values, errors } = readTable(settingDefinitions, environment, args, ignoredVariables);
+  // An image of 0.7.0 refuses unknown variables with the prefix, so the chart passes this setting under another name.
+  const variables = { STARLING_HELM_RELEASE: environment['HELM_RELEASE_OF_STARLING'], ...environment };
+  const { values, errors } = readTable(settingDefinitions, variables, args, ignoredVariables);
   if (values.apiPlaintext === true && values.apiListen !== null && !isLoopback(values.apiListen.host))
     errors.push(
       `STARLING_API_PLAINTEXT=true needs a loopback address, not ${values.apiListen.host}: without TLS anybody could read the API`,

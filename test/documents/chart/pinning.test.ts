@@ -126,6 +126,9 @@ describe.skipIf(withoutHistory !== '' || !isInHistory('0.6.0'))(
         const upgraded = upgrade(installed, values);
         expect(upgraded.objects).toEqual(install(values).objects);
         expect(nodesIn(upgraded.objects)).toMatchObject(nodesIn(installed));
+        // An image that is still pinned to 0.7.0 refuses to start with a later setting.
+        const added = Object.keys(nodesIn(upgraded.objects)).filter((name) => !(name in nodesIn(installed)));
+        expect(added.filter((name) => name.startsWith('STARLING_'))).toEqual([]);
         expect(upgraded.notes).toMatch(/\n +--set compatibilityVersion=0\.7\.0\n/);
       },
     );

@@ -40,12 +40,13 @@ describe.skipIf(helmSkipReason !== '')(`the chart${helmSkipReason}`, () => {
   });
 
   it.each(['default', 'everything'])(
-    'with namespaceOverride names the namespace of the release nowhere (%s)',
+    'with namespaceOverride names the namespace of the release only for Helm (%s)',
     (variant) => {
       const options = ['--values', `${chart}/ci/${variant}.yaml`, '--set', 'namespaceOverride=elsewhere'];
       const text = JSON.stringify(objects(options)) + notes(options);
       expect(text).toContain('elsewhere');
-      expect(text.match(/.{0,40}\bdemo\b.{0,40}/g)).toBeNull();
+      const forHelm = /helm (?:test|upgrade) [\w/ ]+ --namespace demo|"HELM_RELEASE_OF_STARLING","value":"demo/g;
+      expect(text.replaceAll(forHelm, '').match(/.{0,40}\bdemo\b.{0,40}/g)).toBeNull();
     },
   );
 

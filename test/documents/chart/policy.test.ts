@@ -39,8 +39,8 @@ const policiesOfManual = [...manual.matchAll(/^```yaml\n(.*?)^```/gms)]
   .map(([, example = '']) => example)
   // Only the example of a secrets file has the field `hosts`.
   .filter((example) => !example.includes(' hosts:'))
-  // Kubernetes objects and Compose files are no policies.
-  .filter((example) => !/^(?:apiVersion|services):/.test(example));
+  // Kubernetes objects, chart values and Compose files are no policies.
+  .filter((example) => !/^(?:apiVersion|networkPolicy|services):/.test(example));
 const addressesOfManual = [
   ...manual.matchAll(/(?:--notify '?|STARLING_NOTIFY=|`(?=smtps?:\/\/\w|\w+:https?:\/\/))([^\s'`]+:\/\/[^\s'`]+)/g),
 ].map(([, address = '']) => address.replace('YOUR-TOPIC', 'starling-k3x9q7w2m5v8'));

@@ -63,7 +63,7 @@ it.runIf(has('helm'))(
     const helm = await openHelm();
     let all = await helm('helm install starling charts/starling --namespace demo --set policy.checks.db=tcp://db:5432');
     const policy = (): string => String(valueAt(findObject(all, 'ConfigMap', 'starling-policy'), 'data.policy'));
-    const helmRelease = environmentOf(podSpecs(all).get('DaemonSet starling'))['STARLING_HELM_RELEASE'];
+    const helmRelease = environmentOf(podSpecs(all).get('DaemonSet starling'))['HELM_RELEASE_OF_STARLING'];
     const receiver = 'ntfy:https://ntfy.example/ours';
     await helm(printed('kubernetes', 'changeReceivers', { receiver, helmRelease }));
     const { additions, removals } = printedEdits('kubernetes');
@@ -79,5 +79,5 @@ it.runIf(has('helm'))(
 
 it.runIf(has('helm'))('the nodes of a subchart name no release, which a printed upgrade would replace', () => {
   const { stdout } = renderAsSubchart({});
-  expect([stdout.includes('STARLING_NAME'), stdout.includes('STARLING_HELM_RELEASE')]).toEqual([true, false]);
+  expect([stdout.includes('STARLING_NAME'), stdout.includes('HELM_RELEASE_OF_STARLING')]).toEqual([true, false]);
 });

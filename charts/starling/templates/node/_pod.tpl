@@ -152,8 +152,8 @@ user's terms excludes them too.
 - name: STARLING_CLUSTER
   value: {{ .Values.networkName | quote }}
 {{- /* A printed `helm upgrade` with this chart would replace a parent chart. */}}
-{{- if .Chart.IsRoot }}
-- name: STARLING_HELM_RELEASE
+{{- if and .Chart.IsRoot (not (include "starling.hasOlderImage" (list . "node"))) }}
+- name: HELM_RELEASE_OF_STARLING
   value: {{ printf "%s/%s" .Release.Namespace .Release.Name | quote }}
 {{- end }}
 - name: STARLING_NAME
