@@ -142,19 +142,13 @@ it('a locked database is not resolved by a restart of the nodes, but by the reco
   expect(fleet.takeTexts().at(-1)).toMatch(/^Critical: shop is down.*\n1\. .*keeps its clients waiting/);
   for (const { node } of fleet.machines) node.restart();
   await fleet.run('4m');
-  // The new nodes have no baseline of the waits, so they do not find the cause again.
-  expect(fleet.takeTexts(), fleet.describe()).toEqual([
-    expect.stringMatching(/^Critical: shop is down.*its cause can no longer be observed/),
-  ]);
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([]);
   database.isBlocked = false;
   await fleet.run('2m');
-  expect(fleet.takeTexts(), fleet.describe()).toEqual([resolved, resolved]);
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([resolved]);
 });
 
-it.each([
-  ['db-1', [], [resolved]],
-  ['app-1', [expect.stringMatching(/^No longer measured.*keeps its clients waiting/)], []],
-])('a hang without a check is not resolved by a restart of the node of %s', async (name, atRestart, atRecovery) => {
+it.each(['db-1', 'app-1'])('a hang without a check is not resolved by a restart of the node of %s', async (name) => {
   const fleet = await Fleet.start({
     warmUp: '4m',
     machines: [
@@ -172,10 +166,10 @@ it.each([
   expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.stringMatching(/^Warning: .*keeps its clients waiting/)]);
   fleet.machine(name).node.restart();
   await fleet.run('3m');
-  expect(fleet.takeTexts(), fleet.describe()).toEqual(atRestart);
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([]);
   database.isBlocked = false;
   await fleet.run('3m');
-  expect(fleet.takeTexts(), fleet.describe()).toEqual(atRecovery);
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([resolved]);
 });
 
 it('an overload of most machines outlasts a restart of their nodes, and ends when the stalls have ended', async () => {

@@ -13,11 +13,15 @@ story(
   async ({ fleet, expectMessages }) => {
     for (const name of ['host-2', 'host-3'])
       fleet.machine(name).install({ name: 'indexer', memoryBytes: 2e8, cpu: 0.25 }).start();
-    await fleet.run('4m');
+    // A new node asks its peers for what they remember. After that, it asks only when a reader wants a chart.
+    const readQuestionCounters = async () => (await fleet.metrics('host-1')).match(/^.*kind="question".*/gm);
+    await fleet.run('150s');
+    const afterHandover = await readQuestionCounters();
+    await fleet.run('90s');
     expect((await fleet.metrics('host-2')).match(/^starling_service_cpu.*/gm)?.join('\n')).toMatch(
       /^starling_service_cpu_cores\{service_name="indexer"[^}]*\} 0\.2/m,
     );
-    expect(await fleet.metrics('host-1')).not.toContain('kind="question"');
+    expect(await readQuestionCounters()).toEqual(afterHandover);
     const before = await fleet.api('getSeries', { query: memory, from: 'host-1' });
     expect(before).toMatchObject({
       lines: [{ name: 'indexer', series: 2 }],
