@@ -134,18 +134,29 @@ it.each([
   expect(fleet.takeTexts(), fleet.describe()).toEqual([resolved]);
 });
 
-it('a locked database is not resolved by a restart of the nodes, but by the recovery of the shop', async () => {
+const causeUnseen = expect.stringMatching(/^Critical: shop is down.*its cause can no longer be observed/);
+
+// The nodes of an earlier release have stored no usual waits, so their successors do not find the cause again.
+it.each([
+  ['a restart', true, [], [resolved]],
+  ['an upgrade', false, [causeUnseen], [resolved, resolved]],
+])('a locked database is not resolved by %s of the nodes', async (_, hasStoredWaits, atRestart, atRecovery) => {
   const fleet = await startShop();
   const database = fleet.machine('db-1').service('postgresql');
   database.isBlocked = true;
   await fleet.run('1m');
   expect(fleet.takeTexts().at(-1)).toMatch(/^Critical: shop is down.*\n1\. .*keeps its clients waiting/);
-  for (const { node } of fleet.machines) node.restart();
+  for (const { node } of fleet.machines) {
+    node.stop(() => {
+      if (!hasStoredWaits) node.storedFiles.delete('usual-waits.json');
+      node.start();
+    });
+  }
   await fleet.run('4m');
-  expect(fleet.takeTexts(), fleet.describe()).toEqual([]);
+  expect(fleet.takeTexts(), fleet.describe()).toEqual(atRestart);
   database.isBlocked = false;
   await fleet.run('2m');
-  expect(fleet.takeTexts(), fleet.describe()).toEqual([resolved]);
+  expect(fleet.takeTexts(), fleet.describe()).toEqual(atRecovery);
 });
 
 it.each(['db-1', 'app-1'])('a hang without a check is not resolved by a restart of the node of %s', async (name) => {
