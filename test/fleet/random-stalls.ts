@@ -6,7 +6,7 @@ import { starve } from './rig/starvation.js';
 
 /** The longest time from a death to its message under stalls of up to 20 s (docs/reference/performance.md). */
 export const maxDeathMessageMs = 200_000;
-/** The story goes on for this long after the message, since a late sender could still call the machine back. */
+/** The story continues this long after the message, because a late sender could still report a recovery. */
 const aftermathMs = 20_000;
 const longestStallsMs = [1_500, 3_000, 6_000, 10_000, 20_000];
 /** Nobody knows of a death at once, so a message may still call a machine back this long after its death. */
