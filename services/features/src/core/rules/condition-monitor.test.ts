@@ -259,3 +259,17 @@ it('publishes the start of a condition by the new clock after the clock was set,
   const changes = rig.monitor.update([{ metric: data, value: 0.95 }], false, rig.now);
   expect(changes).toMatchObject({ isOnlyText: true, current: [{ sinceMs: rig.now.wallMs - 9_000 }] });
 });
+
+it('keeps the explanation of a condition across a restart, until the condition changes', () => {
+  const kills = counter('starling.memory.machine_oom_kills', '{process}');
+  const read = (monitor: ConditionMonitor, value: number, minute: number) =>
+    monitor
+      .update([{ metric: kills, value }], false, { monotonicMs: minute * 60_000, wallMs: minute * 60_000 })
+      ?.current.map(({ culprit }) => culprit);
+  const first = new ConditionMonitor(defaultRules, { explain: () => [{ text: 'killed: redis', culprit: 'redis' }] });
+  read(first, 0, 1);
+  expect(read(first, 1, 2)).toEqual(['redis']);
+  const restarted = new ConditionMonitor(defaultRules, { saved: first.save() });
+  expect(read(restarted, 0, 3)).toEqual(['redis']);
+  expect(read(restarted, 3, 4)).toEqual([undefined]);
+});

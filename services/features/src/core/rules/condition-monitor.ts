@@ -67,6 +67,8 @@ export class ConditionMonitor {
   #current: readonly Condition[];
   #reportedAtMs = Number.NEGATIVE_INFINITY;
   #isRestored: boolean;
+  /** The conditions that were published before the restart, until the node has newer explanations of them. */
+  readonly #savedById: Map<string, Condition>;
   /** The names of the rules that were changed since the last update. */
   readonly #changedRules = new Set<string>();
 
@@ -83,6 +85,7 @@ export class ConditionMonitor {
       for (const { judgement } of watched.series) judgement.isRuleChanged = true;
     }
     this.#current = saved?.current ?? [];
+    this.#savedById = new Map(this.#current.map((one) => [one.id, one]));
     const firing = this.rules.flatMap((rule) => rule.conditions());
     const restored = [...this.#current, ...withoutParts(firing, this.#current)];
     this.#all = new Map(restored.filter(({ id }) => id !== 'more-conditions').map((one) => [one.id, one]));
@@ -210,7 +213,15 @@ export class ConditionMonitor {
     const rule = ruleOf(condition);
     const metric = this.#rules.get(rule)?.metricOf(condition.metric);
     if (metric === undefined) return condition;
-    return this.#explain(rule, metric, hasBegun).reduce(withExplanation, condition);
+    const explanations = this.#explain(rule, metric, hasBegun);
+    // A restarted node cannot find out again which process the kernel has killed, so an unchanged condition keeps its explanation.
+    const saved = this.#savedById.get(condition.id);
+    if (explanations.length === 0 && !hasBegun && saved?.text.startsWith(`${condition.text}; `) === true) {
+      const { text, culprit, facts } = saved;
+      return { ...condition, text, ...(culprit !== undefined && { culprit }), ...(facts && { facts }) };
+    }
+    this.#savedById.delete(condition.id);
+    return explanations.reduce(withExplanation, condition);
   }
 }
 
