@@ -156,7 +156,8 @@ describe.skipIf(machinesSkipReason !== '')(`the levels of access${machinesSkipRe
   it('an upgrade without a choice keeps the level machine', async () => {
     const options = ['--reuse-values', '--dry-run=server', ...assignments(['node.access='])];
     const manifest = await helm(['upgrade', release, chart, '--namespace', namespace, ...options]);
-    expect(manifest).toContain('Access to the machines: machine.');
+    // The notes print the values that pin the choices of the upgrade. They name every level except machine.
+    expect(manifest).toMatch(/--set compatibilityVersion=(?!\S*node\.access=)/);
   });
 
   it('under the level restricted, an upgrade is refused until it takes the level pod, whose node starts', async () => {
@@ -166,6 +167,8 @@ describe.skipIf(machinesSkipReason !== '')(`the levels of access${machinesSkipRe
     await waitForRollout(namespace, `daemonset/${release}`);
     expect([await hostPaths(), (await nodePods(namespace)).length > 0]).toEqual([[], true]);
     const options = ['--namespace', namespace, '--reset-values', '--dry-run=server'];
-    expect(await helm(['upgrade', release, chart, ...options])).toContain('Access to the machines: pod.');
+    expect(await helm(['upgrade', release, chart, ...options])).toMatch(
+      /--set compatibilityVersion=\S*node\.access=pod/,
+    );
   });
 });

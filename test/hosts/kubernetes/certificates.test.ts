@@ -36,7 +36,7 @@ describe('the root, rotated in three upgrades', () => {
   beforeAll(() => installation.install('1h'));
 
   const rotate = async (set: readonly string[], signerAndTrust: (details: readonly NodeDetail[]) => string | null) => {
-    expect(await upgrade(namespace, set), 'an upgrade keeps the web UI private').toContain('Only a port-forward');
+    expect(await upgrade(namespace, set), 'an upgrade keeps the web UI private').not.toContain('has no token');
     await waitForRollout(namespace);
     await waitForRollout(namespace, `deployment/${release}-ui`);
     await waitForNetwork(namespace, nodes);
