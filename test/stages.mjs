@@ -20,6 +20,7 @@
  * @property {boolean} [needsOwnCluster] Whether a running cluster in STARLING_TEST_KUBECONFIG cannot stand in for that cluster.
  * @property {boolean} [needsLastRelease] Whether the cluster gets the images of the last release too.
  * @property {boolean} [needsArm64] Whether the stage needs STARLING_TEST_ARM64_NODE.
+ * @property {boolean} [prefersNode24] Whether the stage fetches the images' version of Node.js, which plays the fleet faster.
  * @property {Step[]} steps
  */
 
@@ -145,6 +146,7 @@ export const stages = [
     name: 'fleet',
     isInGate: true,
     hangMinutes: 40,
+    prefersNode24: true,
     steps: [{ files: [...namedFaults, 'test/fleet/', 'test/protocol/simulation/', 'test/protocol/scenarios/'] }],
   },
   {
@@ -249,6 +251,7 @@ export const stages = [
     name: 'long-stories',
     isInGate: false,
     hangMinutes: 60,
+    prefersNode24: true,
     steps: [
       {
         files: [
@@ -265,6 +268,7 @@ export const stages = [
     name: 'circumstances',
     isInGate: false,
     hangMinutes: 90,
+    prefersNode24: true,
     steps: ['early', 'twice', 'restarted', 'replaced', 'stalled'].map((circumstance) => ({
       env: { STARLING_TEST_CIRCUMSTANCE: circumstance },
       files: namedFaults,

@@ -3,7 +3,7 @@
  * installs the missing programs by running this file. To install some programs by name: `node test/support/tools.mjs nginx helm`.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -16,6 +16,7 @@ import { isInstalled, toolCache } from './installed.mjs';
  * @property {string} [unpack] The Debian package of a server. It is only unpacked, because apt would start it as a service.
  * @property {boolean} [hasLibraries] True if the packages on which the unpacked package depends must be installed.
  * @property {string} [conda] The package and version from conda-forge, for a program that Debian lacks.
+ * @property {string} [linkedProgram] The name of the program in the conda-forge package, if it needs shared libraries.
  */
 
 /**
@@ -41,6 +42,7 @@ const tools = {
   'mkfs.xfs': { apt: 'xfsprogs' },
   nft: { apt: 'nftables' },
   nginx: { unpack: 'nginx' },
+  'node-24': { conda: 'nodejs=24.16.0', linkedProgram: 'node' },
   promtool: { unpack: 'prometheus' },
   ps: { apt: 'procps' },
   'redis-server': { unpack: 'redis-server', hasLibraries: true },
@@ -107,7 +109,7 @@ function unpackDebianPackage(name, hasLibraries) {
 }
 
 /**
- * Puts a statically linked program into the cache.
+ * Puts a program into the cache. A program with shared libraries keeps its whole environment there.
  * @param {string} name
  * @param {string} specification
  */
@@ -115,11 +117,15 @@ function fetchFromCondaForge(name, specification) {
   const manager = ['micromamba', 'mamba', 'conda'].find(isInstalled);
   if (manager === undefined) return;
   mkdirSync(toolCache, { recursive: true });
-  const folder = mkdtempSync(`${toolCache}-partial-`);
+  const { linkedProgram } = tools[name];
+  const folder = mkdtempSync(join(toolCache, `${name}-`));
   const prefix = join(folder, 'environment');
-  const options = ['--quiet', '--yes', '--no-deps', '--override-channels', '--channel=conda-forge'];
-  if (run(`Fetching ${name}`, manager, ['create', ...options, `--prefix=${prefix}`, specification]))
-    renameSync(join(prefix, 'bin', name), join(toolCache, name));
+  const options = ['--quiet', '--yes', '--override-channels', '--channel=conda-forge', `--prefix=${prefix}`];
+  if (linkedProgram === undefined) options.push('--no-deps');
+  const isFetched = run(`Fetching ${name}`, manager, ['create', ...options, specification]);
+  if (isFetched && linkedProgram !== undefined)
+    return symlinkSync(join(prefix, 'bin', linkedProgram), join(toolCache, name));
+  if (isFetched) renameSync(join(prefix, 'bin', name), join(toolCache, name));
   rmSync(folder, { recursive: true });
 }
 
