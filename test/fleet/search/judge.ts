@@ -294,13 +294,14 @@ function errorOfCause(alert: Statement, run: Run): string | undefined {
 }
 
 /** Whether the subject of an alert is a defect that made the victim fail, or a check or path on the way to that defect. */
-function didHarm({ atMs, subject }: Statement, victim: Subject, run: Run): boolean {
+function didHarm({ atMs, subject, leads }: Statement, victim: Subject, run: Run): boolean {
   const failing = victim.type === 'clients' ? { ...victim, ids: serversOfClients(victim.ids, run) } : victim;
   const defects = defectsBehind(failing, atMs, run);
   if (victim.isAtRisk === true) defects.push(...defectsBehind(failing, atMs + limits.riskMs, run));
   if (victim.type === 'machine' || victim.type === 'disk')
     defects.push(...recentDefects(run.deeds, atMs).filter((defect) => victim.ids.includes(defect)));
-  const isSymptom = subject.type === 'check' || subject.type === 'path';
+  // An alert with leads begins with a harm and names no cause, so "also affected" claims only a common defect.
+  const isSymptom = subject.type === 'check' || subject.type === 'path' || leads.length > 0;
   const deeper = isSymptom ? defectsBehind(subject, atMs, run) : [];
   // A defect of a service or its machine is the only cause of its closed port. A port also stalls while its service waits.
   const isPortOrUnit = victim.type === 'service' && victim.text.includes(' on ');

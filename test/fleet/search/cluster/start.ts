@@ -17,7 +17,7 @@ export async function startCluster({ parts, hosts }: System, seed: number, adapt
     ...(hasEntrances && { STARLING_ENTRANCES: 'notify' }),
   };
   const spec = { seed, machineCount: hosts.length, policy: { checks }, settings, adapt, warmUp: 0 } as const;
-  const started = await MadeUpCluster.start(spec, (cluster) => {
+  const deploy = (cluster: MadeUpCluster): void => {
     cluster.evictsPods = true;
     cluster.deploy(dnsWorkload, 2);
     for (const [index, { name, replicas, ...options }] of workloadsOf(parts).entries())
@@ -26,7 +26,10 @@ export async function startCluster({ parts, hosts }: System, seed: number, adapt
       cluster.ingress.sites.set('shop.example', { service: 'shop/front' }).set('wiki.example', { service: 'wiki/app' });
     if (parts.includes('service-alias')) cluster.network.aliases.set('shop/redis', 'shop/db');
     if (parts.includes('cron-job')) cluster.addCronJob(cronJob, '1m', '70s');
+  };
+  // The logs begin with the machines, so that the usual errors are not new for a fault in the first minute.
+  const started = await MadeUpCluster.start(spec, deploy, ({ name, fleet }) => {
+    if (name === hosts[0] && parts.includes('logs')) writePodLogs(MadeUpCluster.under(fleet), parts);
   });
-  if (parts.includes('logs')) writePodLogs(started, parts);
   return started.fleet;
 }
