@@ -49,6 +49,8 @@ export interface Pod {
   readonly machine: string;
   readonly createdAtMs: number;
   isReady: boolean;
+  /** How often the pod has ceased to be ready, and when it did so last. */
+  losses?: { readonly count: number; readonly atMs: number };
   isPending: boolean;
   /** True if the pod is unready only because a Service that the pod calls does not answer. */
   awaitsServers?: boolean;
@@ -306,6 +308,7 @@ export class MadeUpCluster {
         owner: isJob === true ? null : { kind: customKind ?? 'Deployment', name },
         createdAtMs: epochMs + pod.createdAtMs,
         isReady: pod.isReady,
+        ...(hasServed(pod) && { servedUntilMs: epochMs + (pod.losses?.atMs ?? 0) }),
         isTerminating: false,
         state: pod.isPending ? 'Pending' : 'Running',
         restarts: 0,
@@ -403,10 +406,12 @@ export class MadeUpCluster {
       cycleMs = runMs + Math.min(300_000, 10_000 * 2 ** ++restartCount)
     )
       leftMs -= cycleMs;
+    const wasReady = pod.isReady;
     pod.isReady = restarts ? leftMs < runMs : fault === undefined && hasStarted;
     pod.awaitsServers =
       pod.isReady && probesServers === true && !calls.every((service) => this.network.answers(service));
     pod.isReady &&= !pod.awaitsServers;
+    if (wasReady && !pod.isReady) pod.losses = { count: (pod.losses?.count ?? 0) + 1, atMs: this.fleet.nowMs };
     if (restarts) this.#linkLog(pod, restartCount);
     if (!hasStarted && startupMs !== undefined) {
       const warning = { object: pod.name, kind: 'Pod', machine: pod.machine, atMs: epochMs + this.fleet.nowMs };
@@ -442,4 +447,9 @@ export class MadeUpCluster {
 
 function replicaSetOf(workload: string, revision: number): string {
   return `${workload}-${String(4 + (revision % 6)).repeat(9)}`;
+}
+
+/** Follows the node's reader of pods, which does not count the ready moments of a crash loop. */
+function hasServed({ isReady, losses, createdAtMs }: Pod): boolean {
+  return !isReady && losses !== undefined && losses.count < 3 && losses.atMs - createdAtMs >= 120_000;
 }

@@ -84,3 +84,15 @@ it('amounts are added up in every notation, and a container without a limit leav
   expect(memoryBytes).toBe(1.5 * 2 ** 30 + 3e6);
   expect(sumAmounts([{ cpu: '1', memory: '1Ki' }, { memory: '1Ki' }])).toEqual({ memoryBytes: 2_048 });
 });
+
+it.each([
+  ['fails its probe after an hour', 3_600_000, 0, 3_600_000],
+  ['has never been ready', 0, 0, undefined],
+  ['was ready for a moment before its first crash', 3_000, 1, undefined],
+  ['has been crashing for an hour', 3_600_000, 16, undefined],
+])('the status of a pod that %s shows whether the pod has served', (_, unreadyAtMs, restartCount, expected) => {
+  const pod = podOf([{ ...running, name: 'main', ready: false, restartCount }]);
+  const conditions = [{ type: 'Ready', status: 'False', lastTransitionTime: new Date(unreadyAtMs) }];
+  const status = { ...pod.status, startTime: new Date(0), conditions };
+  expect(workloadPodOf({ ...pod, status }).servedUntilMs).toBe(expected);
+});

@@ -19,6 +19,8 @@ import {
 export const deploymentLabel = 'pod-template-hash';
 /** A container that exits with 0 sooner than this has done no work, and counts as crashed. */
 const minWorkMs = 5_000;
+/** A container that crashes from its start is ready for moments, and reaches this many restarts within this time. */
+const crashLoop = { restarts: 3, withinMs: 120_000 } as const;
 
 /** The obstacle for each reason why a container waits. */
 const waitingObstacles: ReadonlyMap<string, Obstacle> = new Map([
@@ -125,6 +127,7 @@ export function workloadPodOf(pod: V1Pod): WorkloadPod {
     createdAtMs: new Date(metadata?.creationTimestamp ?? 0).getTime(),
     isReady:
       status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True') === true,
+    ...endOfServiceOf(pod),
     isTerminating: Boolean(metadata?.deletionTimestamp),
     state: stateOf(pod),
     ...(obstacle !== undefined && { obstacle }),
@@ -133,6 +136,16 @@ export function workloadPodOf(pod: V1Pod): WorkloadPod {
     limits: sumAmounts(running.map(({ resources }) => resources?.limits)),
     ...(owner !== null && !hasWatchedOwner(pod) && { template: templateOf(pod) }),
   };
+}
+
+/** A pod that has never been ready keeps the time of its start in its condition `Ready`. */
+function endOfServiceOf(pod: V1Pod): Pick<WorkloadPod, 'servedUntilMs'> {
+  const { conditions = [], startTime = NaN } = pod.status ?? {};
+  const unready = conditions.find(({ type, status }) => type === 'Ready' && status === 'False');
+  const servedUntilMs = new Date(unready?.lastTransitionTime ?? NaN).getTime();
+  const isOldEnough = servedUntilMs - new Date(startTime).getTime() >= crashLoop.withinMs;
+  const isLooping = containersOf(pod).some(({ restartCount }) => restartCount >= crashLoop.restarts);
+  return isOldEnough && !isLooping ? { servedUntilMs } : {};
 }
 
 function hasWatchedOwner({ metadata }: V1Pod): boolean {

@@ -20,6 +20,13 @@ const steadyShare = 0.2;
  */
 const losses = { count: 3, windowMs: 15 * 60_000, holdMs: 5 * 60_000, minReadyMs: 4_000 } as const;
 const restartReasons: readonly (Reason | undefined)[] = ['out-of-memory', 'liveness', 'crash'];
+/** A workload that died longer than this before anybody watched counts as abandoned. */
+const maxUnseenOutageMs = 10 * 60_000;
+
+/** Recognizes a workload that has died while the watchers were starting or restarting. */
+function hasJustServed(met: Hindrance | undefined, nowMs: number): boolean {
+  return met?.servedUntilMs !== undefined && nowMs - met.servedUntilMs < maxUnseenOutageMs;
+}
 
 export class WorkloadHistory {
   workload: ClusterWorkload;
@@ -71,7 +78,7 @@ export class WorkloadHistory {
     this.#noteLoss(isFinishing, nowMs);
     const isSteady = this.#up.update(ready > 0, nowMs, { forMs: graceMs * steadyShare });
     // After a scale to zero, the next start is a first start again.
-    this.wasAvailable = desired > 0 && (this.wasAvailable || isSteady);
+    this.wasAvailable = desired > 0 && (this.wasAvailable || isSteady || hasJustServed(met, nowMs));
     const isEmpty = desired > 0 && ready === 0 && !isFinishing;
     const isRepeated = this.#lostAtMs.length >= 2 && nowMs - Math.max(...this.#lostAtMs) < losses.holdMs;
     // Events are repeated rarely and expire, so the last obstacle stays until the workload has recovered.

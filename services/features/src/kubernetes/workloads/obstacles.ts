@@ -50,6 +50,8 @@ export interface Hindrance {
   readonly reason: Reason;
   /** The uid of the pod that has met the obstacle, if the pods are watched. */
   readonly podUid?: string | undefined;
+  /** When the pod ceased to serve, if the pod has served. */
+  readonly servedUntilMs?: number | undefined;
   /** When the obstacle was last met, as Unix time. */
   readonly atMs?: number;
   /** Facts for people, such as the name of the pod and its image. */
@@ -64,10 +66,14 @@ export interface Place {
 
 const reasonOrder = Object.keys(reasons) as readonly Reason[];
 
-/** All watchers must choose the same pod, so the choice does not depend on times. */
+/**
+ * Prefers a pod that has served, because the waiting pod of a stuck rollout does not explain why the old pod has failed.
+ * All watchers must choose the same pod, so the choice does not depend on times.
+ */
 export function mainHindrance(hindrances: readonly Hindrance[]): Hindrance | undefined {
   const podOf = ({ details }: Hindrance): string => String(details?.['pod']);
-  const rankOf = ({ reason }: Hindrance): number => reasonOrder.indexOf(reason);
+  const rankOf = ({ reason, servedUntilMs }: Hindrance): number =>
+    reasonOrder.indexOf(reason) + (servedUntilMs === undefined ? reasonOrder.length : 0);
   return [...hindrances].sort((a, b) => rankOf(a) - rankOf(b) || (podOf(a) < podOf(b) ? -1 : 1))[0];
 }
 

@@ -309,6 +309,7 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
           machine: place,
           reason,
           podUid: watched?.uid,
+          servedUntilMs: watched?.servedUntilMs,
           atMs,
           details: { lacking, ...ofPod },
         });

@@ -61,6 +61,8 @@ export interface WorkloadPod extends PodState {
   readonly owner: ObjectReference | null;
   readonly createdAtMs: number;
   readonly isReady: boolean;
+  /** When the pod ceased to be ready, as Unix time. Present only if its status shows that the pod had served before. */
+  readonly servedUntilMs?: number;
   readonly isTerminating: boolean;
   /** As kubectl prints it, such as `Running` or `Init:CrashLoopBackOff`. */
   readonly state: string;
