@@ -379,7 +379,8 @@ export class NotificationPlan {
 
 /** Returns the remark that tells people why they get the message. */
 function noteOf(reason: Reason, { flapping, formerCauseState }: ProblemNews): MessageItem['note'] {
-  if (reason === 'outlasted' && formerCauseState === 'unknown') return 'cause-unseen';
+  if (reason === 'outlasted' && (formerCauseState === 'unknown' || formerCauseState === 'inhibited'))
+    return 'cause-unseen';
   if (reason === 'outlasted' && formerCauseState === 'firing') return 'cause-ruled-out';
   if (flapping.beginsWithNextMessage && (reason === 'first' || reason === 'new-cause')) return 'flapping';
   // Only a pager gets an item with this note, and closes its alert. A chat still gets the end of the muted problem.

@@ -67,6 +67,8 @@ interface Tracked extends Writable<Problem> {
   worstForMs: number;
   /** Since when the finding has been gone although its node could report it; otherwise null. */
   goodSinceMs: number | null;
+  /** When the last outage among the victims was resolved. */
+  harmEndedAtMs?: number;
 }
 
 export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume'> {
@@ -278,7 +280,12 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
 
   #end(problem: Tracked, { state: _, goodSinceMs = Infinity, ...end }: Extract<Verdict, { state: 'ended' }>): void {
     const { wallMs, monotonicMs } = this.#now;
-    const endMs = Math.min(problem.goodSinceMs ?? monotonicMs, monotonicMs - (wallMs - goodSinceMs));
+    const seenMs = Math.min(problem.goodSinceMs ?? monotonicMs, monotonicMs - (wallMs - goodSinceMs));
+    // A node needs several scans to be sure that a hang is over. A good probe of its victim has shown that earlier.
+    const { harmEndedAtMs = seenMs, finding } = problem;
+    const isShownEarlier = kindOf(finding.cause).isHang === true && seenMs - harmEndedAtMs < problemLimits.recoveryMs;
+    const endMs = isShownEarlier ? Math.min(seenMs, harmEndedAtMs) : seenMs;
+    if (finding.cause === 'check-down' && end.outcome === 'resolved') rootOf(problem).harmEndedAtMs = endMs;
     problem.end = { ...end, atMs: wallMs - (monotonicMs - endMs) };
     this.#open.delete(problem.finding.key);
     if (!problem.wasSeen) return;
@@ -351,7 +358,7 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
       const root = rootOf(problem);
       const isLinked = problem.state === 'firing' ? causeOf(problem) !== undefined : root.state !== 'ended';
       if (isLinked) problem.linkedAtMs = nowMs;
-      else if (nowMs - problem.linkedAtMs >= recoveryMsOf(problem)) formerRoots.add(this.#release(problem));
+      else if (nowMs - problem.linkedAtMs >= recoveryMsOf(problem)) formerRoots.add(this.#outlast(problem));
     }
     for (const victim of problems) {
       const cause = causeOf(victim);
@@ -407,6 +414,16 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
     late.hasVictims = false;
   }
 
+  /** Releases a victim. If its root was only a lead and has vanished, the victim continues the incident as its new root. */
+  #outlast(victim: Tracked): Tracked {
+    const root = this.#release(victim);
+    if (root.state !== 'unknown' || !isLeadOf(root, victim)) return root;
+    root.state = 'inhibited';
+    this.#passId(root, victim);
+    this.#link(root, victim);
+    return root;
+  }
+
   /** Makes a victim an incident of its own, and returns its former root. */
   #release(victim: Tracked): Tracked {
     const root = rootOf(victim);
@@ -443,6 +460,10 @@ function isUnprovenPort(problem: Problem, harming: ReadonlySet<Problem>): boolea
 function isGuessDuringRecovery(victim: Tracked, cause: Tracked): boolean {
   const { end } = rootOf(victim);
   return victim.finding.certainty === 'possible' && end !== null && cause.addedAtMs < victim.linkedAtMs;
+}
+
+function isLeadOf({ finding }: Problem, { state, finding: harm }: Problem): boolean {
+  return state === 'firing' && harm.about !== undefined && factsOf(finding).symptom === harm.about;
 }
 
 function isOutageOfSite({ finding }: Problem): boolean {
