@@ -57,6 +57,8 @@ export const checkKinds: FindingKinds = {
   'check-unknown': {
     class: 'monitoring',
     isTransient: true,
+    // Restarted probers all probe at the same moment, which may lie between two crashes of the service.
+    relearnMs: 30_000,
     phrases: ['has an unknown state', 'have unknown states'],
     meaning:
       'Too few probers of a check have a fresh result. The first minute of a new check does not count. A notification is sent after 15 minutes.',
