@@ -28,3 +28,34 @@ it('the last errors of a caller neither reopen an ended incident nor take the si
   const texts = await expectRightAnswers({ ...clusterScenarioOf(731_009), circumstance: 'twice' });
   expect(texts[1]).toMatch(/^Resolved: shop\/pay is no longer down.*until then: shop,/s);
 });
+
+it('the death of a former primary explains no hang of its successor', async () => {
+  const texts = await expectRightAnswers({ ...scenarioOf(710_045), circumstance: 'restarted' });
+  expect(texts).toContainEqual(expect.stringMatching(/^Critical: host-3 is missing/));
+});
+
+it('an outage that outlasts its lead stays one incident with one end', async () => {
+  const texts = await expectRightAnswers({ ...scenarioOf(730_023), circumstance: 'twice' });
+  expect(texts.filter((text) => text.startsWith('Resolved'))).toHaveLength(1);
+});
+
+it('a hang of 88 s ends with the first good probe of its victim', async () => {
+  const texts = await expectRightAnswers({ ...scenarioOf(610_025), circumstance: 'restarted' });
+  expect(texts.at(-1)).toMatch(/^Resolved: .*works again after 1 min/);
+});
+
+it('restarted probers that pass between two crashes do not end the outage', async () => {
+  const texts = await expectRightAnswers({ ...clusterScenarioOf(711_001), circumstance: 'restarted' });
+  const sinceCrash = texts.slice(texts.findIndex((text) => text.includes('shop/db')));
+  expect(sinceCrash.filter((text) => /^Resolved: (shop works|.*until then: shop(,|$))/s.test(text))).toHaveLength(1);
+});
+
+it('a workload that dies during an upgrade has worked, and its stuck rollout is not the reason', async () => {
+  const texts = await expectRightAnswers({ ...clusterScenarioOf(811_007), circumstance: 'restarted' });
+  expect(texts[0]).toContain('shop/cart is down: its only pod is not ready: the readiness probe fails');
+});
+
+it('a server that recovers from its reboot does not take an outage from the server that people know', async () => {
+  const texts = await expectRightAnswers({ ...scenarioOf(810_033), circumstance: 'restarted' });
+  expect(texts.filter((text) => text.includes('no longer explains'))).toEqual([]);
+});

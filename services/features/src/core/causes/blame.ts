@@ -47,8 +47,11 @@ const preferUnsilenced: Exception<{
     'Both servers of the shop log errors, and app-1 is silenced, so app-2 is the cause and the silence hides no outage.',
   mends:
     'Hidden harm: a bad release on both servers was filed under the silenced server, and nobody was told (e1aa592b).',
-  applies: ({ preferred, other, context }) =>
-    context.isSilenced(other.finding) && !context.isSilenced(preferred.finding),
+  applies: ({ preferred, other, context: { isSilenced, history } }) => {
+    // A fault that is still recovering from a planned stop sends no message either.
+    const isMuted = ({ finding }: Fault): boolean => isSilenced(finding) || history.wasExpected(finding);
+    return isMuted(other) && !isMuted(preferred);
+  },
 };
 
 export const blameExceptions = [clearedCauseStaysCleared, preferUnsilenced] as const;

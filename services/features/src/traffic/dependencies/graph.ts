@@ -54,6 +54,7 @@ export const dependencyGraph: GraphSource = (view) => {
       ...observationOf(view, client, member),
       // Only assume the need for a closed port, since its client may have moved to a server that is no edge yet.
       ...(member.served?.state === 'closed' && { isAssumed: true }),
+      ...(wasClosedBeforeAbsence(view, member) && { isGuess: true }),
       ...traits,
     };
     if (server === null || !isFailing(use)) return [need];
@@ -217,6 +218,13 @@ function isUnusableNetworkMount({ nodes, record }: FinderView, node: NodeId, mou
   if (mountpoint === '' || record(clientTraitsKind, node)?.networkMounts.includes(mountpoint) === false) return false;
   const { conditions = [] } = nodeById(nodes, node) ?? {};
   return conditions.some(({ id }) => id === `mount-unusable:mount:${mountpoint}`);
+}
+
+/** A machine that dies takes nothing from the former clients of a port that was already closed, as after a failover. */
+function wasClosedBeforeAbsence({ nodes }: FinderView, { server, served, use }: Member): boolean {
+  if (server === null || served?.state !== 'closed' || isFailing(use)) return false;
+  const state = nodeById(nodes, server)?.state;
+  return state === 'suspect' || state === 'failed';
 }
 
 /** Returns true if a client seems to be refused by an open port that has accepted the probe of the client's node. */

@@ -1,5 +1,5 @@
 /** Turns the culprits of the examination into findings. The rules of causes then decide what each finding explains. */
-import { factsOf, type Finding, formatCount } from '@starling/contract';
+import { factsOf, type Finding, formatCount, groupBy, startMsOf } from '@starling/contract';
 import { blame } from '../../core/causes/blame.js';
 import { doubts, stoppedSubjectsOf } from '../../core/causes/evidence.js';
 import type { Graph } from '../../core/causes/graph.js';
@@ -45,7 +45,7 @@ export function withCulprits(findings: readonly Finding[], view: FinderView, gra
   const stopped = stoppedSubjectsOf(findings, kindOf);
 
   // A dead or unreachable service makes its clients wait and log errors, and is the better explanation.
-  const { causes } = blame(findings, graph, kindOf);
+  const { causes } = blame(withoutLaterDuplicates(findings), graph, kindOf);
   for (const symptom of findings.filter(isSymptom)) {
     const known = causes.get(symptom);
     // A port also stalls when all threads of its service wait for another service.
@@ -104,6 +104,14 @@ export function withCulprits(findings: readonly Finding[], view: FinderView, gra
   }
   const culprits = [...drafts.values()].map((draft) => completeFinding(draft, view));
   return [...findings, ...withoutHarmlessWaits(culprits, view)];
+}
+
+/** A fault can be listed as a suspicion and as a finding. The later start of the two would hide that a site has outlived it. */
+function withoutLaterDuplicates(findings: readonly Finding[]): Finding[] {
+  const byKey = groupBy(findings, ({ key }) => key);
+  const isLater = (finding: Finding): boolean =>
+    (byKey.get(finding.key) ?? []).some((other) => startMsOf(other) < startMsOf(finding));
+  return findings.filter((finding) => isSymptom(finding) || !isLater(finding));
 }
 
 /** Without a symptom, a client's word alone must not raise a finding about another member. */
