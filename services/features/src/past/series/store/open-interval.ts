@@ -44,12 +44,16 @@ export class OpenInterval implements RowHeader {
     this.#weights.fill(0);
   }
 
-  /** @param isZeroWhenAbsent returns true for a slot whose absence counts as zero. A time without a value never does. */
-  toRow(isZeroWhenAbsent: (slot: number) => boolean): Uint8Array {
+  /**
+   * @param isZeroWhenAbsent returns true for a slot whose absence counts as zero. A time without a value never does.
+   * @param mayExist decides which series exist in an interval without a survey, such as the last seconds before a restart
+   */
+  toRow(isZeroWhenAbsent: (slot: number) => boolean, mayExist: (slot: number) => boolean): Uint8Array {
     const header = { sequence: this.sequence, interval: this.interval, seconds: Math.ceil(this.seconds) };
     return encodeRow(header, (slot) => {
       const presentSeconds = this.#presentSeconds[slot] as number;
-      if (!this.has(slot)) return presentSeconds > 0 ? unknownCell : null;
+      if (!this.has(slot))
+        return presentSeconds > 0 || (this.surveyedSeconds === 0 && mayExist(slot)) ? unknownCell : null;
       const isPartial = presentSeconds >= 1e-3 && presentSeconds < this.surveyedSeconds && isZeroWhenAbsent(slot);
       const share = isPartial ? presentSeconds / this.surveyedSeconds : 1;
       const mean = (share * (this.#sums[slot] as number)) / (this.#weights[slot] as number);

@@ -43,6 +43,7 @@ export class SeriesFile {
   readonly #unsavedEntries = new Map<number, Uint8Array>();
   /** The sequence of the open minute. */
   #sequence = 1;
+  #surveyedBeforeSeconds = 0;
 
   constructor(file: BlockFile) {
     this.#file = file;
@@ -83,6 +84,16 @@ export class SeriesFile {
     return this.#sequence - series.lastSequence;
   }
 
+  /** Returns true if the series has had a value so recently that it may still exist. */
+  isRecent(series: SlotSeries): boolean {
+    return this.idleMinutesOf(series) <= 2;
+  }
+
+  /** True until the first minute of the file is closed. */
+  get isNew(): boolean {
+    return this.#sequence === 1;
+  }
+
   /** Gives a slot to a new series, whose definition must fit into an entry. The values of the slot's earlier series are gone. */
   assign(slot: number, definition: SeriesDefinition): SlotSeries {
     const series = { ...definition, firstSequence: this.#sequence, lastSequence: this.#sequence, slot };
@@ -101,11 +112,17 @@ export class SeriesFile {
     open.sequence = this.#sequence;
     open.interval = minute;
     open.seconds += seconds;
+    this.#surveyedBeforeSeconds = open.surveyedSeconds;
     open.surveyedSeconds += surveyedSeconds;
   }
 
   addPresence({ slot }: SlotSeries, seconds: number): void {
     this.#tiers[0].open.addPresence(slot, seconds);
+  }
+
+  /** Counts a series as present in the open minute before the latest measurement. */
+  addPastPresence(series: SlotSeries): void {
+    this.addPresence(series, this.#surveyedBeforeSeconds);
   }
 
   hasValueInMinute({ slot }: SlotSeries): boolean {
@@ -124,7 +141,10 @@ export class SeriesFile {
   }
 
   #rowOf(open: OpenInterval): Uint8Array {
-    return open.toRow((slot) => this.slots[slot]?.isZeroWhenAbsent === true);
+    return open.toRow(
+      (slot) => this.slots[slot]?.isZeroWhenAbsent === true,
+      (slot) => this.slots[slot] !== undefined && this.isRecent(this.slots[slot]),
+    );
   }
 
   #close(level: number): void {

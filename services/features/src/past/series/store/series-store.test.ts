@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { SeriesRecorder } from '../../../core/series-recorder.js';
 import { minuteMs, usage, VirtualStore } from '../series.fixture.js';
 import { decodeValue, encodeValue } from '../value-code.js';
 import { fileBytes, positionOfTier } from './layout.js';
@@ -148,3 +149,33 @@ it('a new series takes its slot from the largest source, so that a nightly job k
   expect([(await machine.values(1, 1))['backup'], countOf(machine, 'services')]).toEqual([[5], 2]);
   expect(machine.store.losses.cutOf('memory')).toMatchObject({ fromMs: 0, untilMs: machine.wallMs });
 });
+
+it.each([3, 25, 44, 57])(
+  'a constant is right when the node starts and restarts at second %i of a minute',
+  async (second) => {
+    const machine = new VirtualStore();
+    const readings = many(450, 'app', 218);
+    machine.wallMs += 1_000 * second;
+    for (let run = 0; run < 2; run++) {
+      await machine.start();
+      const recorder = new SeriesRecorder();
+      // Every tenth measurement is complete, and the application first answers after 20 s.
+      for (let age = 0; age < 120; age++) {
+        machine.wallMs += 1_000;
+        machine.monotonicMs += 1_000;
+        const isComplete = age % 10 === 0;
+        const values = recorder.measure(isComplete && age >= 20 ? readings : [], machine.monotonicMs);
+        machine.store.record(values, isComplete, machine, recorder.gaps);
+        await machine.store.settled();
+      }
+      await machine.store.close();
+    }
+    for (const stepMinutes of [1, 2, 30]) {
+      const lines = Object.values(await machine.values(stepMinutes, 5));
+      expect(lines).toHaveLength(450);
+      expect(new Set(lines.flat().filter((value) => value !== null))).toEqual(new Set([218]));
+      // A step in which only some series have a value would give too low a sum.
+      expect(new Set(lines.map(String)).size).toBe(1);
+    }
+  },
+);

@@ -31,6 +31,8 @@ const rareSeconds = { min: 45, max: 150 } as const;
 
 /** After the start of the node, the sources of the series need this long for their first values. */
 const startupMs = 60_000;
+/** A shorter first minute of a new store joins the second minute, because it would lack the series of the slower sources. */
+const minFirstRowMs = 45_000;
 
 export interface StoredSeries {
   readonly id: string;
@@ -62,6 +64,10 @@ export class SeriesStore {
   readonly #refusedUntilMs = new Map<string, number>();
   /** The opening of files and the saves, one after the other. */
   #work: Promise<void>;
+  /** When each metric of each source got its first slot, during the start of the node. */
+  readonly #firstAdmissionsMs = new Map<string, number>();
+  /** The series of the last complete measurement that wait for a new file. */
+  #waiting: RecordedValue[] = [];
   #isAddingFile = true;
   #addFileAtMs = 0;
   #minute = 0;
@@ -107,16 +113,25 @@ export class SeriesStore {
     this.#recordedAtMs = monotonicMs;
     // A measurement describes the time since the previous measurement.
     const minute = Math.floor((wallMs - elapsedMs / 2) / minuteMs);
-    if (minute !== this.#minute) this.#closeMinute(monotonicMs);
+    if (minute !== this.#minute && !this.#isFirstRowShort(monotonicMs)) this.#closeMinute(monotonicMs);
     this.#minute = minute;
     const surveyedSeconds = isComplete ? this.#survey(monotonicMs) : 0;
     for (const file of this.#files.values()) file.advance(minute, elapsedMs / 1_000, surveyedSeconds);
     if (isComplete) this.#noteGaps(gaps, surveyedSeconds, monotonicMs);
-    if (isComplete && !this.#isAddingFile) this.#refusal = null;
+    if (isComplete) this.#beginAdmissions();
     for (const recorded of values) {
       const series = this.#find(recorded, isComplete, monotonicMs);
       if (series !== undefined) addValue(series, recorded, surveyedSeconds, monotonicMs);
     }
+  }
+
+  #isFirstRowShort(nowMs: number): boolean {
+    return this.#files.get(0)?.isNew === true && nowMs - (this.#startedAtMs ?? nowMs) < minFirstRowMs;
+  }
+
+  #beginAdmissions(): void {
+    this.#waiting = [];
+    if (!this.#isAddingFile) this.#refusal = null;
   }
 
   /** Returns the time for which a complete measurement tells which series exist. */
@@ -138,7 +153,7 @@ export class SeriesStore {
     const isStarting = nowMs - this.#startedAtMs < startupMs;
     // The series that had values before a restart of the node have not ended, although their sources are not read yet.
     const awaited = isStarting
-      ? [...this.#all].filter(({ latest, file, entry }) => latest === null && file.idleMinutesOf(entry) <= 2)
+      ? [...this.#all].filter(({ latest, file, entry }) => latest === null && file.isRecent(entry))
       : [];
     for (const { file, entry } of new Set([...stored, ...awaited])) file.addPresence(entry, surveyedSeconds);
   }
@@ -166,13 +181,15 @@ export class SeriesStore {
 
   /** Saves everything, including the open minute. Never rejects. */
   close(): Promise<void> {
+    this.#waiting = [];
     for (const file of this.#files.values()) file.closeMinute();
     return this.#save();
   }
 
   /** Resolves when no write is pending. */
-  settled(): Promise<void> {
-    return this.#work;
+  async settled(): Promise<void> {
+    do await this.#work;
+    while (this.#isAddingFile);
   }
 
   #closeMinute(nowMs: number): void {
@@ -205,7 +222,7 @@ export class SeriesStore {
   }
 
   #admit(recorded: RecordedValue, nowMs: number): StoredSeries | undefined {
-    if (this.#isAddingFile) return undefined;
+    if (this.#isAddingFile) return void this.#waiting.push(recorded);
     const refusal = this.#files.size < this.#maxFiles ? 'no-room' : 'limit';
     if ((this.#refusedUntilMs.get(recorded.source) ?? 0) > nowMs) return this.#refuse(recorded, refusal);
     const { name, attributes } = recorded.metric;
@@ -217,12 +234,11 @@ export class SeriesStore {
       return this.#refuse(recorded, this.#refusal ?? 'long-labels');
     }
     for (const file of this.#files.values())
-      if (file.slots.includes(undefined))
-        return this.#register(file, file.assign(file.slots.indexOf(undefined), definition));
+      if (file.slots.includes(undefined)) return this.#assignFreeSlot(file, definition, nowMs);
     if (this.#files.size < this.#maxFiles && nowMs >= this.#addFileAtMs) {
       this.#isAddingFile = true;
-      this.#work = this.#work.then(() => this.#addFile(nowMs));
-      return undefined;
+      this.#work = this.#work.then(() => this.#addFile(nowMs)).then(() => this.#admitWaiting(nowMs));
+      return void this.#waiting.push(recorded);
     }
     const replaced = this.#takeSlot(source);
     if (replaced !== undefined)
@@ -230,6 +246,28 @@ export class SeriesStore {
     for (const [other, untilMs] of this.#refusedUntilMs) if (untilMs <= nowMs) this.#refusedUntilMs.delete(other);
     this.#refusedUntilMs.set(recorded.source, nowMs + retryMs);
     return this.#refuse(recorded, refusal);
+  }
+
+  /** The series with which a metric first appears in a new store existed before the node could read them. */
+  #assignFreeSlot(file: SeriesFile, definition: SeriesDefinition, nowMs: number): StoredSeries {
+    const entry = file.assign(file.slots.indexOf(undefined), definition);
+    const ageMs = nowMs - (this.#startedAtMs ?? nowMs);
+    if (ageMs < startupMs && file.isNew) {
+      const key = `${definition.source} ${definition.name}`;
+      const firstMs = this.#firstAdmissionsMs.get(key) ?? nowMs;
+      this.#firstAdmissionsMs.set(key, firstMs);
+      if (firstMs === nowMs) file.addPastPresence(entry);
+    }
+    return this.#register(file, entry);
+  }
+
+  /** Stores the values that have waited for a file at once, because a sum without them would be too low. */
+  #admitWaiting(nowMs: number): void {
+    for (const file of this.#files.values()) if (file.isNew) file.advance(this.#minute, 0.001, 0);
+    for (const recorded of this.#waiting.splice(0)) {
+      const series = this.#find(recorded, true, nowMs);
+      if (series !== undefined) addValue(series, recorded, 0, nowMs);
+    }
   }
 
   #refuse({ metric }: RecordedValue, refusal: StoreObstacles['refusal']): undefined {
