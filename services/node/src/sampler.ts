@@ -53,7 +53,7 @@ export class Sampler {
   #isReadingSlow = false;
   #slowReadAtMs = Number.NEGATIVE_INFINITY;
   #plannedSlowReading: Task | undefined;
-  #omitted: Readonly<Record<string, string>> = {};
+  #selection: ReturnType<typeof selectSeries> | null = null;
   #selectionKey: readonly unknown[] = [];
 
   constructor(options: SamplerOptions) {
@@ -124,13 +124,12 @@ export class Sampler {
     const key = selectionKeyOf(identity, fast, given, urgentIds);
     const isSameSelection =
       key.length === this.#selectionKey.length && key.every((part, i) => part === this.#selectionKey[i]);
-    // A selection that omits series has to count them again, because the counts are part of the slow readings.
-    const { descriptor, slow, omitted } =
-      isSameSelection && this.#descriptor !== null && Object.keys(this.#omitted).length === 0
-        ? { descriptor: this.#descriptor, slow: given, omitted: this.#omitted }
-        : selectSeries(identity, fast, given, urgentIds);
-    if (!isDeepStrictEqual(Object.keys(omitted), Object.keys(this.#omitted))) onOmitted(omitted);
-    this.#omitted = omitted;
+    const previous = this.#selection;
+    this.#selection = isSameSelection && previous !== null ? previous : selectSeries(identity, fast, given, urgentIds);
+    const { descriptor, omitted, withCounts } = this.#selection;
+    const slow = withCounts(given);
+    if (!isSameSelection && !isDeepStrictEqual(Object.keys(omitted), Object.keys(previous?.omitted ?? {})))
+      onOmitted(omitted);
     this.#selectionKey = key;
     const isChanged = !isDeepStrictEqual(descriptor, this.#descriptor);
     this.#descriptor = descriptor;

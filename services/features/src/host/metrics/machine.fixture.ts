@@ -81,6 +81,7 @@ export function valuesOf(readings: readonly Reading[]): Readonly<Record<string, 
 
 /** The readings that a node sends to others while it has no condition. */
 export function publishedOf(readings: readonly RankedReading[]): readonly RankedReading[] {
-  const { descriptor, slow } = selectSeries({ name: 'n', version: '1', labels: {} }, [], readings, []);
+  const { descriptor, withCounts } = selectSeries({ name: 'n', version: '1', labels: {} }, [], readings, []);
+  const slow = withCounts(readings);
   return slow.filter(({ metric }) => descriptor.slowMetrics.includes(metric));
 }

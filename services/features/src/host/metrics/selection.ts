@@ -5,8 +5,8 @@ import { droppedUserSeries } from './user-metrics.js';
 
 export interface Selection {
   readonly descriptor: Descriptor;
-  /** The slow readings, with the counts of what was left out. */
-  readonly slow: readonly RankedReading[];
+  /** Adds the counts of what was left out to the slow readings of a measurement. */
+  readonly withCounts: (slow: readonly RankedReading[]) => readonly RankedReading[];
   /** The reason for each series that was left out, by its id. */
   readonly omitted: Readonly<Record<string, string>>;
 }
@@ -46,14 +46,19 @@ export function selectSeries(
     [omittedSeries, omitted.size],
     [droppedUserSeries, ordered.filter(({ metric, rank }) => rank === 'user' && omitted.has(metricId(metric))).length],
   ]);
-  const counted = omitted.size === 0 ? slow : [...slow, counter];
   return {
     descriptor,
-    slow: counted.map((reading) =>
-      counts.has(reading.metric) ? { ...reading, value: counts.get(reading.metric) } : reading,
-    ),
+    withCounts: countAdderOf(counts),
     omitted: Object.fromEntries(omitted),
   };
+}
+
+function countAdderOf(counts: ReadonlyMap<RankedReading['metric'], number>): Selection['withCounts'] {
+  if (counts.get(omittedSeries) === 0) return (slow) => slow;
+  return (slow) =>
+    [...slow, { metric: omittedSeries, value: 0 }].map((reading) =>
+      counts.has(reading.metric) ? { ...reading, value: counts.get(reading.metric) } : reading,
+    );
 }
 
 /** Returns everything on which the descriptor depends. Comparing this list is much cheaper than selecting again. */

@@ -88,6 +88,15 @@ describe('text files', () => {
     );
   });
 
+  it('give a new value although their size and their time stay the same', async () => {
+    const files = open();
+    for (const value of [1, 1, 2]) {
+      machine.write('a.prom', `a ${value}\n`);
+      utimesSync(join(machine.root, 'a.prom'), 1_000, 1_000);
+      expect(await files.values()).toEqual({ a: value });
+    }
+  });
+
   it('publish their age', async () => {
     machine.write('nightly.prom', 'a 1\n');
     const writtenAt = new Date(Date.now() - 30 * 86_400_000);
@@ -264,7 +273,7 @@ describe('exporters', () => {
       await startExporter((_, response) => void response.writeHead(200, { 'content-type': 'text/html' }).end('<html>')),
       await startExporter((_, response) => {
         const part = Buffer.alloc(2 ** 20, '#');
-        const write = () => void (response.writable && response.write(part, write));
+        const write = (error?: Error | null) => void (!error && response.writable && response.write(part, write));
         write();
       }),
     ];

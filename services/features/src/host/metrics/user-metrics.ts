@@ -167,13 +167,13 @@ function addSource(
   let reason = outcome.reason ?? outcome.value?.error;
   for (const given of outcome.value?.series ?? []) {
     const one = kind === 'exporter' ? distinguish(given, name, previous, owners) : given;
-    const id = metricId(defineMetric(one, 0));
+    const id = idOf(one);
     const error = errorOfSeries(one, owners.get(id), name, owners.size);
     if (error !== null) {
       reason ??= `line ${one.line}: ${error}`;
       continue;
     }
-    const metric = defineMetric(one, chooseExponent(one, previous.get(id)?.metric.exponent));
+    const metric = redefineMetric(one, previous.get(id)?.metric);
     series.set(id, {
       metric,
       value: Number.isFinite(one.value) ? one.value : null,
@@ -199,6 +199,21 @@ function addSource(
   return { series, report: { ...report, state: 'ok' } };
 }
 
+/** An unchanged file gives the same objects in each round. */
+const idsBySeries = new WeakMap<PrometheusSeries, string>();
+
+function idOf(series: PrometheusSeries): string {
+  const id = idsBySeries.get(series) ?? metricId({ name: series.name, attributes: series.labels });
+  idsBySeries.set(series, id);
+  return id;
+}
+
+/** Returns the previous definition if it still fits, because `metricId` caches the id of each object. */
+function redefineMetric(series: PrometheusSeries, previous: MetricDefinition | undefined): MetricDefinition {
+  const exponent = chooseExponent(series, previous?.exponent);
+  return previous?.exponent === exponent && previous.type === series.type ? previous : defineMetric(series, exponent);
+}
+
 /**
  * Many programs have the same metrics, so a later exporter is told apart as in Prometheus. The later exporter keeps its
  * label, or it would take over a series that the earlier exporter omits.
@@ -211,7 +226,6 @@ function distinguish(
 ): PrometheusSeries {
   const label = Object.hasOwn(series.labels, 'instance') ? 'exporter' : 'instance';
   const labelled = { ...series, labels: { ...series.labels, [label]: exporter } };
-  const idOf = (one: PrometheusSeries): string => metricId(defineMetric(one, 0));
   return (owners.get(idOf(series)) ?? exporter) !== exporter || previous.has(idOf(labelled)) ? labelled : series;
 }
 

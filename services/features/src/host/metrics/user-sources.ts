@@ -1,6 +1,6 @@
 /** Reads one text file or exporter with metrics of users. Neither may block, fill the memory, or reach other machines unasked. */
 import { setImmediate } from 'node:timers/promises';
-import type { Host } from '../../platform/machine/index.js';
+import type { Host, OpenFile } from '../../platform/machine/host.js';
 import { TextStreamDecoder } from '@starling/runtime';
 import { type ParsedLine, PrometheusParser, type PrometheusSeries } from './prometheus-text.js';
 
@@ -26,27 +26,45 @@ const textLimits: TextLimits = { bytes: 128 * 2 ** 20, series: 10_000, seriesCha
 const linesPerTurn = 256;
 const maxRedirects = 3;
 const blockBytes = 512;
+/** A file up to this size is parsed only when its bytes have changed. */
+const maxComparedBytes = 65_536;
 
 /** The returned function reads the file, and throws if nothing can be read. */
 export function metricsFileReader(host: Host, path: string): (cancelled: AbortSignal) => Promise<MetricsText> {
   let hadFinalLineFeed = false;
+  let parsed: { readonly bytes: Buffer; readonly text: MetricsText } | null = null;
   return async (cancelled) => {
     const file = await host.openFile(path);
     try {
       const status = await file.stat();
       if (!status.isFile()) throw new Error('it is not a regular file');
+      const bytes = await readSmallFile(file, status.size);
+      if (bytes !== null && parsed?.bytes.equals(bytes) === true)
+        return { ...parsed.text, modifiedAtMs: status.mtimeMs };
       const reader = new TextReader(() => true);
       // A script that replaces the content empties the file first, and a full disk leaves it empty.
       if (status.size === 0) reader.fail('it is empty; if there is nothing to report, write a comment');
       // Some programs never end their last line. A buffer or a full disk cuts a file at the end of a block.
       const isComplete = !hadFinalLineFeed && status.size % blockBytes !== 0;
-      await reader.read(file.createReadStream({ autoClose: false, signal: cancelled }), isComplete);
+      await reader.read(
+        bytes === null ? file.createReadStream({ autoClose: false, signal: cancelled }) : [bytes],
+        isComplete,
+      );
+      parsed = bytes && { bytes, text: reader.result() };
       hadFinalLineFeed ||= reader.hasFinalLineFeed;
       return { ...reader.result(), modifiedAtMs: status.mtimeMs };
     } finally {
       await file.close();
     }
   };
+}
+
+/** Returns null if the file is large, or if its size has changed meanwhile. */
+async function readSmallFile(file: OpenFile, size: number): Promise<Buffer | null> {
+  if (size > maxComparedBytes) return null;
+  const buffer = Buffer.alloc(size + 1);
+  const result = await file.read?.(buffer, 0, buffer.length, 0);
+  return result?.bytesRead === size ? buffer.subarray(0, size) : null;
 }
 
 /** @throws if nothing can be read */
@@ -108,7 +126,7 @@ export class TextReader {
   }
 
   /** `isComplete`: the last line is valid without a line feed. */
-  async read(parts: AsyncIterable<Uint8Array>, isComplete: boolean): Promise<void> {
+  async read(parts: AsyncIterable<Uint8Array> | Iterable<Uint8Array>, isComplete: boolean): Promise<void> {
     let lines = 0;
     for await (const part of parts) {
       for (const result of this.#parse(part)) {
