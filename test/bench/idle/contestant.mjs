@@ -76,11 +76,12 @@ async function measureNodes() {
   try {
     const authority = await openAuthority(folder, cluster);
     const seeds = [];
+    const isFullMesh = past !== undefined || customSeries !== undefined;
     for (let i = 0; i < machines; i++) {
-      const ownSeeds = past === undefined ? seeds.slice(0, 3) : seeds;
+      const ownSeeds = isFullMesh ? seeds : seeds.slice(0, 3);
       const options = await prepareNode({ folder, authority, name: `node-${i}`, seeds: ownSeeds });
       // Each connection adds keep-alives, so two networks can be compared only if both have every connection.
-      if (past !== undefined) options.settings.STARLING_CONNECTION_RATIO = '1';
+      if (isFullMesh) options.settings.STARLING_CONNECTION_RATIO = '1';
       options.settings.STARLING_RULES = join(folder, 'rules.json');
       seeds.push(options.settings.STARLING_LISTEN);
       options.settings.STARLING_CHANGES = String(past !== 'none');
