@@ -67,7 +67,11 @@ class Machine {
     }
     if (this.#parts === null) await this.disk.start();
     const { applications, recorder, monitor } = (this.#parts ??= {
-      applications: new Applications({ clock, readPage: ({ path, onText }) => shop.servePage(path, onText) }),
+      applications: new Applications({
+        clock,
+        labelSecret: new Uint8Array(32),
+        readPage: ({ path, onText }) => shop.servePage(path, onText),
+      }),
       recorder: new SeriesRecorder(),
       monitor: new ConditionMonitor(rules),
     });

@@ -5,7 +5,12 @@
 import { type ByteAllocator, fromHex } from './bytes.js';
 
 type SignatureDomain =
-  'starling/bundle/1' | 'starling/credential/1' | 'starling/proof/1' | 'starling/entry/1' | 'starling/question/1';
+  | 'starling/bundle/1'
+  | 'starling/credential/1'
+  | 'starling/proof/1'
+  | 'starling/entry/1'
+  | 'starling/question/1'
+  | 'starling/label/1';
 
 /** The domain, a zero byte and the body: a signature of one domain is invalid in the others. */
 export function signingInput(domain: SignatureDomain, body: Uint8Array, allocator?: ByteAllocator): Uint8Array {

@@ -1,12 +1,13 @@
 /** Selects the series that a rule evaluates. */
 import type { MetricDefinition } from '@starling/gossip';
+import { withoutTag, writtenLabelsOf } from '../masked-labels.js';
 import { selectingValuesOf } from '../series.js';
 import type { AttributeFilter, Rule } from './rules.js';
 
 type Attributes = MetricDefinition['attributes'];
 
 export function selects({ metric, where = {}, except }: Rule, { name, attributes }: MetricDefinition): boolean {
-  return name === metric && fits(where, attributes) && (except === undefined || !fits(except, attributes));
+  return name === metric && fits(where, attributes) && (except === undefined || !fits(except, attributes, false));
 }
 
 /**
@@ -30,11 +31,16 @@ export function findUnusedPatterns(filter: AttributeFilter, series: readonly Met
 /**
  * Returns true if the attributes match the filter. A missing attribute matches only an empty pattern, so that a
  * mistyped attribute name with `*` does not exclude every series.
+ * @param fitsUnknown the result for a masked label of a stored series, whose text is unknown until the application answers
  */
-export function fits(filter: AttributeFilter, attributes: Attributes): boolean {
+export function fits(filter: AttributeFilter, attributes: Attributes, fitsUnknown: boolean = true): boolean {
   return Object.entries(filter).every(([key, patterns]) => {
-    const value = attributeOf(attributes, key);
-    if (value === undefined) return patterns.includes('');
+    const published = attributeOf(attributes, key);
+    if (published === undefined) return patterns.includes('');
+    if (patterns.includes(published)) return true;
+    const written = writtenLabelsOf(attributes);
+    if (written === undefined && withoutTag(published) !== published) return fitsUnknown;
+    const value = (written && attributeOf(written, key)) ?? published;
     // Accept a trailing slash in a mount point: shell completion adds the slash, but the kernel omits it.
     const isFolder = key.endsWith('mountpoint');
     return patterns.some(

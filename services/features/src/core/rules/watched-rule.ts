@@ -3,6 +3,7 @@ import { formatTimestamp } from '@starling/contract';
 import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
 import { isOfApplication } from '../application-source.js';
 import type { Reading } from '../feature.js';
+import { writtenLabelsOf } from '../masked-labels.js';
 import { Judgement, type JudgementState } from './judgement.js';
 import type { Condition } from './record.js';
 import { isRecorded } from './recorded-readings.js';
@@ -205,10 +206,10 @@ export class WatchedRule {
       const id = metricId(metric);
       if (seen.has(id) || this.#awaitsOtherSource(id, reading, failedSources)) continue;
       seen.set(id, reading);
-      if (identity !== undefined && !this.#series.has(id)) this.#continueRenamed(rule, reading);
+      if (!this.#series.has(id)) this.#continueRenamed(rule, reading);
       const known = this.#series.get(id)?.judgement;
       if (known === undefined && reading.isUnmeasurable === true) continue;
-      const isSame = known?.metric.type === metric.type && known.metric.unit === metric.unit;
+      const isSame = known !== undefined && isSameKind(known.metric, metric);
       const judgement = isSame ? known : new Judgement(this.name, rule, metric, known?.state);
       const hasValue = value !== undefined && Number.isFinite(value);
       if (hasValue) judgement.add(value, reading, now);
@@ -227,16 +228,24 @@ export class WatchedRule {
 
   /** If a known series reappears under a new name, moves its state and its condition to the new name. */
   #continueRenamed(rule: Rule, { metric, identity }: Reading): void {
-    const [id, series] =
-      [...this.#series].find(
-        ([, other]) => other.identity === identity && other.judgement.metric.name === metric.name,
-      ) ?? [];
+    const id = this.#formerIdOf(metric, identity);
+    const series = id === undefined ? undefined : this.#series.get(id);
     if (id === undefined || series === undefined) return;
     this.#series.delete(id);
     this.#renamed.set(id, metricId(metric));
     const { condition, baseline } = series.judgement.state;
     const state = { baseline, condition: condition && { ...condition, metric: metricId(metric) } };
     this.#series.set(metricId(metric), { ...series, judgement: new Judgement(this.name, rule, metric, state) });
+  }
+
+  #formerIdOf({ name, attributes }: MetricDefinition, identity: Reading['identity']): string | undefined {
+    const written = writtenLabelsOf(attributes);
+    // Release 0.7.0 has saved its conditions under the written labels.
+    if (written !== undefined) return metricId({ name, attributes: { ...attributes, ...written } });
+    if (identity === undefined) return undefined;
+    return [...this.#series].find(
+      ([, other]) => other.identity === identity && other.judgement.metric.name === name,
+    )?.[0];
   }
 
   /**
@@ -297,6 +306,12 @@ export interface UpdateContext {
   readonly isComplete: boolean;
   /** The metric sources, such as exporters, that cannot be read at present, named as in `Reading.sources`. */
   readonly failedSources: ReadonlySet<string>;
+}
+
+/** A restored series lacks its written labels, so the first reading replaces its definition. */
+function isSameKind(known: MetricDefinition, read: MetricDefinition): boolean {
+  const lacksLabels = writtenLabelsOf(known.attributes) === undefined && writtenLabelsOf(read.attributes) !== undefined;
+  return known.type === read.type && known.unit === read.unit && !lacksLabels;
 }
 
 function withoutValueSince(condition: Condition, sinceMs: number): Condition {

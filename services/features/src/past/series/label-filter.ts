@@ -1,5 +1,6 @@
 /** Selects series by their labels, as in `service=shop/*,state="a,b"`. The braces of a metric's id have the same form. */
 import type { LabelCondition } from '@starling/contract';
+import { withoutTag } from '../../core/masked-labels.js';
 import { selectingValuesOf } from '../../core/series.js';
 
 export { type LabelCondition, readFilter, splitMetricId } from '@starling/contract';
@@ -15,7 +16,7 @@ export function valueOfLabel(labels: Labels, label: string): string {
 export function matchesFilter(labels: Labels, filter: readonly LabelCondition[]): boolean {
   const met = filter.filter(({ label, value, isPrefix }) =>
     selectingValuesOf(labels, label, valueOfLabel(labels, label)).some((own) =>
-      isPrefix ? own.startsWith(value) : own === value,
+      isPrefix ? own.startsWith(value) : own === value || withoutTag(own) === value,
     ),
   );
   return filter.every(({ label }) => met.some((condition) => condition.label === label));

@@ -1,5 +1,5 @@
 /**
- * Masks the private parts of a label of an application. Rules select labels by their exact text, so a label passes whole
+ * Masks the private parts of a label of an application. People tell series apart by their labels, so a label passes whole
  * unless it has an IP address, a mail address, the credentials or the query of a URL, or a key in a path.
  */
 import { withoutAddresses } from './addresses.js';

@@ -27,14 +27,19 @@ beforeEach(() => {
   pages = {};
   requested = [];
   time = new VirtualTime();
+  startNode();
+});
+
+function startNode(secret = 'web-1'): void {
   const tools = { userAgent: 'test', isAllowedAddress: (address: string) => address === '127.0.0.1' };
   // The request to a server that hangs ends sooner than in a node.
   const timeoutOf = (path: string, timeoutMs: number): number => (path === '/hangs' ? 20 : timeoutMs);
   applications = new Applications({
     clock: time,
+    labelSecret: Buffer.from(secret),
     readPage: (request) => readPage({ ...request, timeoutMs: timeoutOf(request.path, request.timeoutMs) }, tools),
   });
-});
+}
 
 function target(id: string, service = 'shop/web', more: Partial<Page> = {}): Target {
   const { port } = server.address() as AddressInfo;
@@ -154,7 +159,9 @@ it('only the selected metrics are kept, and a name that the page lacks is listed
 it('an application cannot pose as the machine or as another service, and publishes no address', async () => {
   pages = { a: '{"system.cpu.utilization"} 1\nstarling_job_exit_code 1\nup{service="bank",peer="10.1.2.3:80"} 1\n' };
   await rounds([target('a')]);
-  expect(values()).toEqual({ 'up{exported_service="bank",peer="ADDRESS:80",service="shop/web"}': 1 });
+  expect(Object.keys(values()).join()).toMatch(
+    /^up\{exported_service="bank",peer="ADDRESS:80 \(\w{8}\)",service="shop\/web"\}$/,
+  );
   expect(gaps()).toEqual(['shop/web: line 1: the name is reserved for metrics of the machine']);
 });
 
@@ -275,12 +282,41 @@ it('the table of metrics decides how replicas combine, and a gauge of unknown me
 it('labels that are masked keep their series apart', async () => {
   pages = { a: lines(3, (i) => `loss_ratio{target="192.0.2.${i}"} ${Number(i === 1)}`) };
   await rounds([target('a')], 2);
-  expect(values()).toEqual({
-    'loss_ratio{service="shop/web",target="ADDRESS"}': 0,
-    'loss_ratio{service="shop/web",target="ADDRESS (2)"}': 1,
-    'loss_ratio{service="shop/web",target="ADDRESS (3)"}': 0,
-  });
+  const before = values();
+  expect(Object.values(before)).toEqual([0, 1, 0]);
+
+  pages = { a: lines(3, (i) => `loss_ratio{target="192.0.2.${(i + 1) % 3}"} ${Number(i === 0)}`) };
+  startNode();
+  await rounds([target('a')]);
+  expect(values()).toEqual(before);
+
+  startNode('web-2');
+  await rounds([target('a')]);
+  expect(Object.keys({ ...before, ...values() })).toHaveLength(6);
 });
+
+it.each([{ where: { token: ['BTC'] } }, { where: { token: ['B*'] } }, { except: { token: ['ETH'] } }])(
+  'a rule with %j selects a masked label, and keeps its alert across the upgrade and a restart',
+  async (filter) => {
+    const rules = { high: { metric: 'price', above: 5, text: '{metric} is high', ...filter } };
+    pages = { a: 'price{token="ETH"} 7\nprice{token="BTC"} 9\n' };
+    await rounds([target('a')]);
+    const readings = applications.readings();
+    const fresh = new ConditionMonitor(rules);
+    expect(fresh.update(readings, true, time.now())?.begun).toMatchObject([{ value: 9 }]);
+    expect(JSON.stringify([fresh.save().current, readings])).not.toContain('BTC');
+
+    const released = new ConditionMonitor(rules);
+    const unmasked = { ...readings[1]!.metric, attributes: { token: 'BTC', service: 'shop/web' } };
+    released.update([{ ...readings[1]!, metric: unmasked }], true, time.now());
+    for (const earlier of [fresh, released]) {
+      const restarted = new ConditionMonitor(rules, { saved: JSON.parse(JSON.stringify(earlier.save())) });
+      expect(restarted.update([], true, time.now())?.ended).toEqual([]);
+      expect(restarted.update(readings, true, time.now())?.begun ?? []).toEqual([]);
+      expect(restarted.rules[0]?.series).toMatchObject([{ hasValue: true }]);
+    }
+  },
+);
 
 it('an untyped series that keeps rising also gets a rate', async () => {
   for (let round = 0; round < 7; round++) {

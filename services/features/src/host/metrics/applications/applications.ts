@@ -18,6 +18,8 @@ const startupMs = 2 * 60_000;
 interface Tools {
   readonly readPage: NonNullable<Probes['readPage']>;
   readonly clock: { now(): Now };
+  /** The key for the tags of masked labels. */
+  readonly labelSecret: Uint8Array;
 }
 
 export class Applications {
@@ -43,7 +45,7 @@ export class Applications {
     );
     const byService = groupBy(admitted, ({ service }) => service);
     for (const service of byService.keys()) {
-      const application = this.#byService.get(service) ?? new Application(service);
+      const application = this.#byService.get(service) ?? new Application(service, this.#tools.labelSecret);
       application.seenAtMs = nowMs;
       this.#byService.set(service, application);
     }
@@ -116,8 +118,8 @@ class Application {
   /** The replicas by their ids, oldest first. */
   readonly #replicas = new Map<string, Replica>();
 
-  constructor(service: string) {
-    this.#names = new SeriesNames(service);
+  constructor(service: string, labelSecret: Uint8Array) {
+    this.#names = new SeriesNames(service, labelSecret);
     this.source = applicationSource(service);
   }
 

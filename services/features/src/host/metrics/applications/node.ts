@@ -9,6 +9,7 @@
  * (combined-series.ts), so a chart continues across a rollout. The recorder stores these series, and the rules evaluate
  * them. A series enters the gossip only while it has a condition, or if the policy lists its metric under `history`.
  */
+import { signingInput } from '@starling/gossip/format';
 import { readOneOf, setting, type ValidSettingValues } from '@starling/runtime';
 import { noteBlindSpot } from '../../../core/blind-spots.js';
 import type { Feature, FeatureContext } from '../../../core/feature.js';
@@ -54,7 +55,9 @@ export const appMetricsFeature: Feature<typeof settings> = {
     const watch = watchOwnPods(context);
     const hasContainers = machine.engine.isConfigured && publishesNames(consumers, machine);
     if (watch === undefined && !hasContainers) return {};
-    const applications = new Applications({ readPage, clock });
+    // An Ed25519 signature is the same after each restart, and this signature never leaves the node.
+    const labelSecret = context.self.sign(signingInput('starling/label/1', new Uint8Array()));
+    const applications = new Applications({ readPage, clock, labelSecret });
     let listed: readonly string[] = [];
     scheduler.every(scrapeIntervalMs, async () => {
       await applications.scrape(await findTargets(context, hasContainers, watch));

@@ -1,5 +1,6 @@
 /** Gives the series of an application the names and labels under which every member can read them. */
-import { BoundedMap, metricError, metricId, type MetricDefinition } from '@starling/gossip';
+import { metricError, metricId, type MetricDefinition } from '@starling/gossip';
+import { type MaskedLabels, withTag, writtenLabels } from '../../../core/masked-labels.js';
 import { quoteLabel, withoutAddresses } from '../../../platform/foreign-text.js';
 import type { PrometheusSeries } from '../prometheus-text.js';
 import { defineMetric, reservedName } from '../user-metrics.js';
@@ -7,17 +8,14 @@ import { defineMetric, reservedName } from '../user-metrics.js';
 /** The store of series has this much room for a name with its labels. */
 const maxIdBytes = 400;
 const maxLabels = 16;
-const maxMaskedLabels = 4_000;
 
 export class SeriesNames {
   readonly #service: string;
-  /** The published text of each label that has a masked part, by the text that the application wrote. */
-  readonly #aliases = new BoundedMap<string, string>(maxMaskedLabels);
-  /** How many different labels have been masked to each text. */
-  readonly #counts = new BoundedMap<string, number>(maxMaskedLabels);
+  readonly #secret: Uint8Array;
 
-  constructor(service: string) {
+  constructor(service: string, secret: Uint8Array) {
     this.#service = service;
+    this.#secret = secret;
   }
 
   /** Returns the series under which a sample is stored, or the reason why the sample is left out. */
@@ -35,11 +33,8 @@ export class SeriesNames {
     const pairs = Object.entries(labels)
       .filter(([key]) => key === 'otel_scope_name' || !key.startsWith('otel_scope_'))
       // As in Prometheus, the application's own label gets a prefix, so that no application can pose as another service.
-      .map(
-        ([key, value]) =>
-          [/^(?:service$|starling\.)/.test(key) ? `exported_${key}` : key, this.#publish(key, value)] as const,
-      );
-    const metric = defineMetric({ ...series, labels: { ...Object.fromEntries(pairs), service: this.#service } }, 0);
+      .map(([key, value]) => [/^(?:service$|starling\.)/.test(key) ? `exported_${key}` : key, value] as const);
+    const metric = defineMetric({ ...series, labels: this.#mask(pairs) }, 0);
     if (pairs.length > maxLabels) return `a series of ${name} has more than ${maxLabels} labels`;
     const hasBadLabel = Object.entries(metric.attributes).some(
       ([key, value]) => metricError({ ...metric, attributes: { [key]: value } }) !== null,
@@ -49,17 +44,16 @@ export class SeriesNames {
       : metric;
   }
 
-  /** Labels that differ only in their masked parts get numbers, as in `ADDRESS (2)`, so that their series stay apart. */
-  #publish(key: string, value: string): string {
-    const masked = quoteLabel(key, value);
-    if (masked === value) return value;
-    let alias = this.#aliases.get(value);
-    if (alias === undefined) {
-      const count = (this.#counts.get(masked) ?? 0) + 1;
-      this.#counts.set(masked, count);
-      alias = count === 1 ? masked : `${masked} (${count})`;
-    }
-    this.#aliases.set(value, alias);
-    return alias;
+  #mask(pairs: readonly (readonly [string, string])[]): MaskedLabels {
+    const labelsOf = (textOf: (key: string, value: string) => string): MaskedLabels => ({
+      ...Object.fromEntries(pairs.map(([key, value]) => [key, textOf(key, value)])),
+      service: this.#service,
+    });
+    const published = labelsOf((key, value) => {
+      const masked = quoteLabel(key, value);
+      return masked === value ? value : withTag(masked, value, this.#secret);
+    });
+    if (pairs.every(([key, value]) => published[key] === value)) return published;
+    return { ...published, [writtenLabels]: labelsOf((_, value) => withoutAddresses(value)) };
   }
 }

@@ -1,0 +1,32 @@
+/**
+ * A label of an application with a private part is published as its masked text and a tag, such as `ADDRESS:80 (5f0c21ab)`.
+ * The tag is a hash of the label with a secret of the node. So a label keeps its series across restarts, different labels
+ * never share a line of a chart, and no member can find a label by trying all addresses.
+ */
+import { createHmac } from 'node:crypto';
+
+/**
+ * The labels of a series hold under this key what the application wrote, without IP addresses. Only the node's own rules
+ * read these texts. The key is a symbol, so that no encoder can publish or store them.
+ */
+export const writtenLabels: unique symbol = Symbol('written labels');
+
+type Labels = Readonly<Record<string, string>>;
+export type MaskedLabels = Labels & { readonly [writtenLabels]?: Labels };
+
+const tagLength = 8;
+const tag = new RegExp(` \\([\\da-f]{${tagLength}}\\)$`);
+const mask = /ADDRESS|\*\*\*/;
+
+export function withTag(masked: string, written: string, secret: Uint8Array): string {
+  return `${masked} (${createHmac('sha256', secret).update(written).digest('hex').slice(0, tagLength)})`;
+}
+
+export function withoutTag(value: string): string {
+  return mask.test(value) ? value.replace(tag, '') : value;
+}
+
+/** Returns undefined if no label is masked, or if the labels come from a stored file. */
+export function writtenLabelsOf(labels: MaskedLabels): Labels | undefined {
+  return labels[writtenLabels];
+}
