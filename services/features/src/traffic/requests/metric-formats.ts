@@ -90,6 +90,17 @@ function envoyTarget({
     : { isOfRouter: true };
 }
 
+/**
+ * Envoy ends the label of a cluster at the first dot, and puts the rest of the cluster's name into the name of the metric. Returns
+ * such a line of a route as it would be without that split. The dots and dashes in the rest have become underscores.
+ */
+export function withWholeClusterName(line: string): string {
+  const match = /^envoy_cluster_(\w+)_rule_(\d+(?:_backend_\d+)?)_(upstream_rq_.*envoy_cluster_name="[^"]*)/.exec(line);
+  if (match === null) return line;
+  const [matched, restOfRoute, rule = '', series] = match;
+  return `envoy_cluster_${series}.${restOfRoute}/rule/${rule.replaceAll('_', '/')}${line.slice(matched.length)}`;
+}
+
 export const metricFormats: readonly MetricFormat[] = [
   {
     prefix: 'traefik_',

@@ -71,8 +71,9 @@ it.each([
 
 it("Envoy's own 503 counts for the router, and a failing probe of its readiness does not", () => {
   expect(reader()(recorded('envoy-1.40'))).toMatchObject([
+    { backend: 'httproute/shop/shop.example_com/rule/0', counts: { requests: 20, failed: 20 } },
     { backend: 'httproute/shop/storefront/rule/0', counts: { requests: 35, failed: 5 } },
-    { isOfRouter: true, counts: { requests: 55, failed: 20 } },
+    { isOfRouter: true, counts: { requests: 75, failed: 20 } },
   ]);
 });
 

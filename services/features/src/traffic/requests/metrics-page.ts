@@ -12,6 +12,7 @@ import {
   metricFormats,
   type Outcome,
   type Role,
+  withWholeClusterName,
 } from './metric-formats.js';
 import { SiteIndex, type SiteNames } from './site-names.js';
 
@@ -119,8 +120,10 @@ export class MetricsPage {
     return hadBaseline ? counters : [];
   }
 
-  #readLine(line: string): void {
+  #readLine(text: string): void {
+    let line = text;
     if (!line.startsWith(this.#lineStart)) {
+      line = withWholeClusterName(line);
       const brace = line.indexOf('{');
       this.#isOfRouter ||= metricFormats.some(({ prefix }) => line.startsWith(prefix));
       if (brace < 0 || line.startsWith('#')) return;

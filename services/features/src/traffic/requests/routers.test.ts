@@ -151,6 +151,11 @@ describe('a counter', () => {
       hostnames: ['cart.example'],
       rules: [{ backendRefs: services('cart') }],
     }),
+    httpRoute('shop/my.own-shop.example', {
+      parentRefs: [{ name: 'edge' }],
+      hostnames: ['own-shop.example'],
+      rules: [{ backendRefs: services('own') }],
+    }),
     ingressRouteOf({ metadata: metadataOf('default/test.route'), spec: { routes: rules } }),
   ];
   const ofCluster = sitesOf({ routes, services: [service('shop/web-api', '10.0.0.2', [80])] }).declarations.map(
@@ -168,6 +173,7 @@ describe('a counter', () => {
     ['shop-cart-http-80@kubernetesgateway', 'cart.example'],
     ['httproute-shop-gate-gw-a-b-ep-web-0-1f-svc-shop-cart-0@kubernetesgateway', 'cart.example'],
     ['httproute/shop/gate/rule/0', 'cart.example'],
+    ['httproute/shop/my.own_shop_example/rule/0', 'own-shop.example'],
     ['shop/web-api', 'api.example'],
     ['shop_web_80', 'shop.example'],
     ['shop-web-admin-80@kubernetes', 'shop-web-admin-80'],
