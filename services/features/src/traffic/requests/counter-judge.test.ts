@@ -34,6 +34,12 @@ it.each<[string, Partial<Counts>, number, Partial<Counts>]>([
   ['a scanner in the metrics', {}, 100, { requests: 330, rejected: 233, failed: 7 }],
   ['one client in a log', {}, 100, { requests: 120, failed: 30, failedAgain: 30 }],
   ['uploads that outnumber the fast answers', { timed: 90 }, 300, { requests: 200, timed: 200, slow: 110 }],
+  [
+    'one uploader while the other visitors pause',
+    { timed: 90 },
+    100,
+    { requests: 60, timed: 60, slow: 60, slowAgain: 60 },
+  ],
   ['more long polls', { timed: 90, slow: 5 }, 100, { requests: 110, timed: 110, slow: 24 }],
 ])('%s opens no alarm', (_, usual, steps, counts) => {
   const { run } = learnedSite(usual);

@@ -38,6 +38,8 @@ export interface JudgedStep {
   readonly criticalShare: number;
 }
 
+type CountedStep = Pick<JudgedStep, 'counts' | 'seconds'>;
+
 /** The lowest usual shares. An alarm then begins at about 1 %, 7 % and 28 %. */
 const floors: Readonly<Record<Sign, number>> = { failed: 0.0025, left: 0.02, slow: 0.1 };
 /**
@@ -48,8 +50,6 @@ const assumedShares: Readonly<Record<Sign, number>> = { failed: 0.025, left: 0.1
 const learning = { steps: 6, requests: 100 } as const;
 /** A provisional share is replaced if it predicts `minExpected` bad answers in the window, and under `share` of them come. */
 const relearning = { minExpected: 20, share: 0.25 } as const;
-/** A pause of the visitors looks like a loss of good answers, so a critical alarm also needs this many recent bad answers. */
-const minGraveAnswers = 9;
 /** The published counts cover this many steps. The last steps of them show whether visitors are served. */
 const windowSteps = 10;
 const recentSteps = 2;
@@ -71,8 +71,6 @@ export class CounterJudge {
   readonly totals: Counts = noCounts();
   readonly #evidence: Record<Sign, EvidenceState>;
   readonly #steady: Record<Sign, SteadyRate>;
-  /** The good answers a second in the last steps without an outage. */
-  readonly #goodRates: number[] = [];
   #hasLearned: boolean;
   #isCritical: boolean;
   #goodRate: number;
@@ -84,7 +82,7 @@ export class CounterJudge {
   #hasServed = false;
   /** The first steps give a plain mean of the good answers, unless an earlier run of the node has left a rate. */
   #rateCount: number;
-  #window: readonly Pick<JudgedStep, 'counts' | 'seconds'>[] = [];
+  #steps: readonly CountedStep[] = [];
   #probeFailedAtMs = Number.NEGATIVE_INFINITY;
   #end = { atMs: Number.NEGATIVE_INFINITY, isAccepted: false, harmUntilMs: 0 };
 
@@ -126,8 +124,12 @@ export class CounterJudge {
     return this.#countedAtMs;
   }
 
-  get latest(): Pick<JudgedStep, 'counts' | 'seconds'> | undefined {
-    return this.#window.at(-1);
+  get latest(): CountedStep | undefined {
+    return this.#steps.at(-1);
+  }
+
+  get #window(): readonly CountedStep[] {
+    return this.#steps.slice(-windowSteps);
   }
 
   get alarm(): Alarm | null {
@@ -152,7 +154,7 @@ export class CounterJudge {
     const { counts, seconds, nowMs } = step;
     const hadAlarm = this.alarm !== null;
     this.#countedAtMs = Math.round(nowMs);
-    this.#window = [...this.#window.slice(1 - windowSteps), { counts, seconds }];
+    this.#steps = [...this.#steps.slice(1 - earlierSteps), { counts, seconds }];
     addCounts(this.totals, counts);
     this.#hasServed = step.isClosed !== true && (this.#hasServed || goodAnswersOf(counts) > 0);
     // The probe forgets a removed backend after half an hour. Its site stays closed until a visitor gets a good answer.
@@ -213,7 +215,7 @@ export class CounterJudge {
     const lost = expected - (requests - bad);
     const areAdded = lost < Math.min(bad, expected) / 2;
     // Visitors come in bursts, so a loss within the standard deviation of this site's steps may be a pause.
-    if (!areAdded && lost >= deviationOf(this.#goodRates) * stepSeconds * Math.sqrt(steps)) return;
+    if (!areAdded && lost >= deviationOf(this.#steps) * Math.sqrt(steps)) return;
     this.#evidence.slow = { ...evidence, isOpen: false };
     if (!areAdded || steps < earlierSteps) return;
     this.#evidence.slow = withoutRun(evidence);
@@ -238,7 +240,7 @@ export class CounterJudge {
     const usualOf = (sign: Sign): number => shareOf(this.#evidence[sign].usual);
     return {
       state: this.#stateAt(nowMs),
-      seconds: Math.round(sumOf(this.#window, ({ seconds }) => seconds)),
+      seconds: Math.round(secondsOf(this.#window)),
       requests,
       failed,
       timed,
@@ -263,28 +265,27 @@ export class CounterJudge {
     const steps = this.#window.slice(-recentSteps);
     const recent = sumOfSteps(steps);
     const good = goodAnswersOf(recent);
-    const expected = this.#goodRate * sumOf(steps, ({ seconds }) => seconds);
+    const expected = this.#goodRate * secondsOf(steps);
     // A front page that rejects every visitor leaves the other pages their good answers.
     const isServing = good >= Math.max(minGoodAnswers, expected / 2) && recent.rejected <= recent.requests / 10;
     return isServing ? 'usual' : 'calm';
   }
 
-  /** A stranger can add bad answers, but cannot take good answers away. So the good answers must have fallen too. */
+  /**
+   * An alarm is critical if failures have taken the place of good answers. A stranger only adds failures, a pause only takes good
+   * answers away, and a drained host loses far more good answers than its balancer's health checks add failures.
+   */
   #isGrave({ criticalShare }: JudgedStep): boolean {
-    const steps = this.#window.slice(-2 * recentSteps);
-    const recent = sumOfSteps(steps);
+    if (!this.#evidence.failed.isOpen && !this.#evidence.left.isOpen) return false;
+    const recent = this.#steps.slice(-2 * recentSteps);
+    const earlier = this.#steps.slice(0, -windowSteps);
+    const seconds = secondsOf(recent);
     // The usual rate stands still during an alarm and after a sudden loss, so the night would look like lost visitors.
-    const earlier = this.#goodRates.slice(0, -windowSteps);
-    const earlierRate = earlier.length === 0 ? this.#goodRate : sumOf(earlier, (rate) => rate) / earlier.length;
-    const expected = Math.min(this.#goodRate, earlierRate) * sumOf(steps, ({ seconds }) => seconds);
-    const lost = expected - goodAnswersOf(recent);
-    // The share is taken of the usual visitors, and a loss within three standard deviations is chance.
-    const hasLostVisitors = lost >= Math.max(0.9 * criticalShare * expected, 3 * Math.sqrt(expected), 1);
-    const isFailing = this.#evidence.failed.isOpen || this.#evidence.left.isOpen;
-    // Visitors who pause, or whom a balancer sends elsewhere, get no bad answers. Its failing health checks are far fewer.
-    const hasBadAnswers =
-      recent.failed + recent.left >= Math.max(minGraveAnswers, criticalShare * Math.max(recent.requests, expected));
-    return isFailing && hasLostVisitors && hasBadAnswers;
+    const expected = seconds * Math.min(this.#goodRate, rateOf(earlier, goodAnswersOf) ?? this.#goodRate);
+    const lost = expected - goodAnswersOf(sumOfSteps(recent));
+    const added = badAnswersOf(sumOfSteps(recent)) - seconds * (rateOf(earlier, badAnswersOf) ?? 0);
+    // A change within three standard deviations is chance.
+    return Math.min(lost, added) >= Math.max(0.9 * criticalShare * expected, 3 * Math.sqrt(expected), 1);
   }
 
   #learnRates(step: JudgedStep): void {
@@ -294,9 +295,6 @@ export class CounterJudge {
       if (!evidence.isOpen && !isDoubtful(evidence)) this.#steady[sign].learn(Math.max(0, bad - excused));
     }
     const rate = goodAnswersOf(step.counts) / step.seconds;
-    // If the earlier rates followed a drained host down, its failing health checks would soon pass for its visitors.
-    const hasCollapsed = this.#hasDoubt && step.counts.failed > 0 && rate < (this.#goodRates.at(-1) ?? 0) / 4;
-    if (!this.#isCritical && !hasCollapsed && this.#goodRates.push(rate) > earlierSteps) this.#goodRates.shift();
     if (this.#hasDoubt) return;
     const weight = rate < this.#goodRate / 2 && this.#goodRate > 1 ? rateWeights.afterLoss : rateWeights.usual;
     this.#goodRate += (rate - this.#goodRate) * (++this.#rateCount <= 2 * windowSteps ? 1 / this.#rateCount : weight);
@@ -310,7 +308,8 @@ function tallyOf(
   const endMs = Math.round(nowMs);
   // Metrics include Starling's own probes, whose failures are no second witness.
   const probes = Number(isProbeFailing);
-  if (sign === 'slow') return { requests: counts.timed, bad: counts.slow, excused: probes, endMs };
+  if (sign === 'slow')
+    return { requests: counts.timed, bad: counts.slow, excused: (counts.slowAgain ?? 0) + probes, endMs };
   if (sign === 'left')
     return { requests: counts.requests, bad: counts.left, excused: counts.leftAgain + probes, endMs };
   // Metrics know no clients, but the failures that a scanner causes come with many rejections.
@@ -319,10 +318,23 @@ function tallyOf(
   return { requests: counts.requests - counts.scanned, bad: counts.failed, excused, endMs };
 }
 
-function deviationOf(values: readonly number[]): number {
-  const count = Math.max(1, values.length);
-  const mean = sumOf(values, (value) => value) / count;
-  return Math.sqrt(sumOf(values, (value) => (value - mean) ** 2) / count);
+/** Returns the standard deviation of the good answers in a step. */
+function deviationOf(steps: readonly CountedStep[]): number {
+  const mean = goodAnswersOf(sumOfSteps(steps)) / steps.length;
+  return Math.sqrt(sumOf(steps, ({ counts }) => (goodAnswersOf(counts) - mean) ** 2) / steps.length);
+}
+
+/** Returns the answers a second, or undefined if there are no steps. */
+function rateOf(steps: readonly CountedStep[], answersOf: (counts: Counts) => number): number | undefined {
+  return steps.length === 0 ? undefined : answersOf(sumOfSteps(steps)) / secondsOf(steps);
+}
+
+function secondsOf(steps: readonly CountedStep[]): number {
+  return sumOf(steps, ({ seconds }) => seconds);
+}
+
+function badAnswersOf({ failed, left }: Counts): number {
+  return failed + left;
 }
 
 function goodAnswersOf({ requests, failed, rejected, left }: Counts): number {

@@ -25,6 +25,8 @@ export interface Counts {
    */
   failedAgain: number;
   leftAgain: number;
+  /** The slow answers whose client, by a log, also got the previous slow answer, as during an upload over a slow line. */
+  slowAgain?: number;
   /** The rejected requests of clients that a log shows to be scanners. */
   scanned: number;
 }
@@ -83,12 +85,13 @@ export function noCounts(): Counts {
     durationMs: 0,
     failedAgain: 0,
     leftAgain: 0,
+    slowAgain: 0,
     scanned: 0,
   };
 }
 
 export function addCounts(sum: Counts, more: Readonly<Counts>): Counts {
-  for (const name of Object.keys(sum) as (keyof Counts)[]) sum[name] += more[name];
+  for (const name of Object.keys(sum) as (keyof Counts)[]) sum[name] = (sum[name] ?? 0) + (more[name] ?? 0);
   return sum;
 }
 

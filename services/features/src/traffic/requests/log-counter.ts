@@ -24,6 +24,8 @@ interface Crowd {
 
 /** The header `User-Agent` of Starling's own probes. */
 const probeMark = /Starling\/\S{1,40} \(check\)/g;
+/** A balancer's health check says so in its header `User-Agent`, or asks for one of the conventional paths. */
+const healthCheckMark = /Health[ -]?Check|(?:GET|HEAD) \/(?:health(?:z|-?check)?|readyz?|livez)\/? HTTP/;
 const maxClients = 1_000;
 const clientSteps = 20;
 /** The bad answers of a stranger count up to this number. */
@@ -47,13 +49,15 @@ export class LogCounter {
   readonly #crowds = new Map<Counts, Crowd>();
   /** The weight of each client among the sampled good answers, and the weight of all these answers. */
   readonly #regulars = new Map<string, number>();
-  readonly #scanners = new Scanners((address) => mayBeProxy(address) || this.#isRegular(address));
+  readonly #scanners = new Scanners((address) => this.#mayStandForVisitors(address));
   #sampleWeight = 0;
   #goodCount = 0;
   #step = 0;
   #unreadLines = 0;
   #hasReadLine = false;
   #hasReadProbe = false;
+  /** The client of each site's latest slow answer. */
+  readonly #slowClients = new Map<SiteNames, string>();
 
   /** @param sites the sites that write into this log; none if the log has the requests of the whole router */
   constructor(key: string, format: string, sites: readonly SiteNames[]) {
@@ -85,7 +89,7 @@ export class LogCounter {
   write(text: string): number {
     const reader = this.#reader;
     if (!reader.hasStatus) return text.length;
-    const ofAll = this.#counts.get(this.#allHosts);
+    const isShared = this.#counts.has(this.#allHosts);
     let probeAt = nextProbeIn(text, 0);
     let start = 0;
     for (let end; (end = text.indexOf('\n', start)) >= 0; start = end + 1) {
@@ -95,8 +99,9 @@ export class LogCounter {
       } else if (this.#read(text, start, end)) {
         this.#unreadLines = 0;
         this.#hasReadLine = true;
-        const counts = ofAll ?? this.#counts.get(this.#index.find(reader.host) ?? this.#allHosts);
-        if (counts !== undefined) this.#count(counts);
+        // A host that is taken out of its balancer fails the health checks on purpose.
+        if (reader.status >= 500 && healthCheckMark.test(text.slice(start, end))) continue;
+        this.#count(isShared ? this.#allHosts : (this.#index.find(reader.host) ?? this.#allHosts));
       } else this.#unreadLines++;
     }
     return start;
@@ -113,6 +118,7 @@ export class LogCounter {
       counts,
       slowAfterMs,
     }));
+    for (const [hosts, { slow }] of this.#counts) if (slow === 0) this.#slowClients.delete(hosts);
     const { sites } = this.#index;
     const groups = this.#reader.hasHost && sites.length > 1 ? sites : [this.#allHosts];
     this.#counts = new Map(groups.map((hosts) => [hosts, noCounts()]));
@@ -133,24 +139,28 @@ export class LogCounter {
     this.#hasReadLine ||= this.#unreadLines === 0;
   }
 
-  /** Most lines have a good answer, whose client matters only if the line is sampled. */
+  /** Most lines have a good and fast answer, whose client matters only if the line is sampled. */
   #read(text: string, start: number, end: number): boolean {
     const isSampled = (this.#goodCount + 1) % sampleInterval === 0;
-    return (!isSampled && this.#reader.readGoodAnswer(text, start, end)) || this.#reader.read(text.slice(start, end));
+    const reader = this.#reader;
+    const needsClient = isSampled || !reader.readGoodAnswer(text, start, end) || reader.durationMs > slowFromMs;
+    return !needsClient || reader.read(text.slice(start, end));
   }
 
-  #count(counts: Counts): void {
+  #count(site: SiteNames): void {
+    const counts = this.#counts.get(site);
     const { status, durationMs } = this.#reader;
     // Status 101 begins a WebSocket, which lasts as long as its visitor stays.
-    if (status < 200) return;
+    if (counts === undefined || status < 200) return;
+    const isSlow = durationMs > slowFromMs;
     counts.requests++;
     if (durationMs >= 0) {
       counts.timed++;
       counts.durationMs += durationMs;
-      if (durationMs > slowFromMs) counts.slow++;
+      if (isSlow) this.#noteSlowAnswer(site, counts);
     }
     if (status < 400) {
-      if (++this.#goodCount % sampleInterval === 0) this.#sample(this.#reader.client);
+      if (!isSlow && ++this.#goodCount % sampleInterval === 0) this.#sample(this.#reader.client);
     } else if (status < 499) {
       counts.rejected++;
       if (this.#scanners.add(this.#reader.client)) counts.scanned++;
@@ -161,6 +171,13 @@ export class LogCounter {
       counts.failed++;
       this.#noteFailure(counts);
     }
+  }
+
+  #noteSlowAnswer(site: SiteNames, counts: Counts): void {
+    const address = this.#reader.client;
+    counts.slow++;
+    if (address !== this.#slowClients.get(site)) this.#slowClients.set(site, copyOf(address));
+    else if (!this.#mayStandForVisitors(address)) counts.slowAgain = (counts.slowAgain ?? 0) + 1;
   }
 
   #noteFailure(counts: Counts): void {
@@ -197,6 +214,10 @@ export class LogCounter {
     client.step = this.#step;
     if (++client.badCount <= maxBadAnswers || (isFailure && client.mayBeProxy)) return false;
     return !this.#isRegular(address);
+  }
+
+  #mayStandForVisitors(address: string): boolean {
+    return mayBeProxy(address) || this.#isRegular(address);
   }
 
   #isRegular(address: string): boolean {

@@ -25,6 +25,22 @@ describe('the lines of a log', () => {
     expect(counter?.counts).toMatchObject({ requests: 5, rejected: 1, left: 1, failed: 1, timed: 0 });
   });
 
+  it("leave out a balancer's failing health checks, but no page about health", () => {
+    const ofPaths = ['/healthz', '/health/diets'].map((page) => lineOf(503, '10.0.0.9').replace('/orders/7', page));
+    const [counter] = count(ofPaths.join('') + lineOf(503, '10.0.0.9', 'ELB-HealthChecker/2.0'));
+    expect(counter?.counts).toMatchObject({ requests: 1, failed: 1 });
+  });
+
+  it.each([
+    ['one visitor who uploads', '198.51.100.7 200 3\n198.51.100.7 200 3\n', 199],
+    ['several visitors', '198.51.100.7 200 3\n198.51.100.8 200 3\n', 0],
+    ['a private proxy', '10.0.0.9 200 3\n10.0.0.9 200 3\n', 0],
+    ['a public proxy', '203.0.113.1 200 3\n203.0.113.1 200 3\n', 0],
+  ])('tell whether the slow answers of %s are news', (_, slowLines, slowAgain) => {
+    const text = '203.0.113.1 200 0.1\n'.repeat(100) + slowLines.repeat(100);
+    expect(count(text, '$remote_addr $status $request_time')[0]?.counts).toMatchObject({ slow: 200, slowAgain });
+  });
+
   it('keep their status whatever a visitor puts into the path or the user name', () => {
     const format = fromApacheFormat(String.raw`%h %l %u %t \"%r\" %>s %O`);
     const line = String.raw`198.51.100.7 - x [y] \"GET /\" 500 [31/Dec/2026:18:56:01 +0000] "GET /\" 500 1 \\" 200 20`;
