@@ -26,9 +26,6 @@ it('a site whose only host has lost its power is down, and the outage lowers its
   expect(site.downSeconds).toBeGreaterThan(220);
   expect(site.downSeconds).toBeLessThan(260);
   expect(fleet.takeTexts()).toHaveLength(1);
-  const attempts = fleet.probes.length;
-  await fleet.run('2m');
-  expect(fleet.probes).toHaveLength(attempts);
 
   fleet.machine('web-1').boot();
   await fleet.run('2m');
@@ -46,4 +43,18 @@ it('a site whose host has lost only Starling is unknown while a neighbour reache
   fleet.machine('web-1').shutDown();
   await fleet.run('100s');
   expect((await siteOf(fleet)).state).toBe('down');
+});
+
+it('a site whose host returns without Starling stops losing uptime, although the attempts have become rare', async () => {
+  const fleet = await startFleet();
+  const host = fleet.machine('web-1');
+  host.cutPower();
+  const attempts = fleet.probes.length;
+  await fleet.run('10m');
+  expect(fleet.probes.length - attempts).toBeLessThan(9);
+  host.boot();
+  await fleet.run('25s');
+  host.node.stop();
+  await fleet.run('5m');
+  expect(await siteOf(fleet)).toMatchObject({ summary: 'unknown, because its machine does not report' });
 });

@@ -6,8 +6,8 @@
  * - the connection with the peer has lasted, which a partition or a dead machine would have ended, and
  * - the peer has kept saying that a site at the port works, which a stopped server would have ended.
  *
- * When a peer no longer reports, the node keeps trying the ports that it has reached, until a few attempts in a row have
- * failed. The result tells whether the peer's sites have gone too (absent-hosts.ts).
+ * When a peer no longer reports, the node keeps trying the ports that it has reached. The result tells whether the
+ * peer's sites have gone too, and whether they have returned without Starling (absent-hosts.ts).
  */
 import type { Finding } from '@starling/contract';
 import type { ConnectionId, EngineEvent } from '@starling/gossip';
@@ -65,10 +65,7 @@ const maxPortsOfPeer = 3;
 const retryMs = 5_000;
 /** A peer notices within a minute that its own server has stopped. Packet loss rarely fails so many attempts in a row. */
 const evidence = { minMs: 80_000, minFailures: 8 } as const;
-/** A port that was never reached may be closed to this node on purpose, so the pause grows to this time. */
 const maxPauseMs = 6 * 3_600_000;
-/** The address of a dead machine may pass to a stranger, so the attempts end after this many failures. */
-const maxFailuresInAbsence = 3;
 
 export class PortConfirmer {
   readonly #surroundings: Surroundings;
@@ -184,18 +181,17 @@ export class PortConfirmer {
       target.failuresInAbsence = isUnreached(outcome) ? target.failuresInAbsence + 1 : 0;
     this.#judge(target, outcome, start);
     const isUndecided = target.firstFailureMs !== null && target.blockedSinceMs === 0;
-    const pauseMs = target.wasReached ? entranceIntervalMs : Math.min(maxPauseMs, 15_000 * 4 ** target.failures);
-    this.#schedule(target, isUndecided ? retryMs : pauseMs);
+    this.#schedule(target, isUndecided ? retryMs : Math.min(maxPauseMs, pauseMsOf(target)));
     if ([target.wasReached, target.blockedSinceMs, isLost(target)].join() !== before) this.#publish();
   }
 
-  #needsAttempts({ node, blockedSinceMs, failuresInAbsence = maxFailuresInAbsence }: Target): boolean {
+  #needsAttempts({ node, blockedSinceMs, failuresInAbsence }: Target): boolean {
     if (this.#peers.has(node)) return true;
     const { network } = this.#surroundings;
     const isRetired = network.statuses().some(({ id, stopReason }) => id === node && stopReason === 'retired');
     if (network.record(entrancesKind, node) === undefined || (isRetired && blockedSinceMs === 0)) return false;
     // A blocked port is tried without the peer too, since only a connection ends its finding.
-    return blockedSinceMs > 0 || failuresInAbsence < maxFailuresInAbsence;
+    return blockedSinceMs > 0 || failuresInAbsence !== undefined;
   }
 
   #judge(target: Target, outcome: ProbeOutcome, start: NonNullable<Target['firstFailureMs']>): void {
@@ -266,6 +262,14 @@ export class PortConfirmer {
     );
     void this.#saved.save();
   }
+}
+
+/**
+ * The pause grows with each failure, because a port that was never reached may be closed to this node on purpose, and the address of
+ * a dead machine may pass to a stranger.
+ */
+function pauseMsOf({ wasReached, failures, failuresInAbsence = 0 }: Target): number {
+  return wasReached ? entranceIntervalMs * Math.max(1, failuresInAbsence / 2) : 15_000 * 4 ** failures;
 }
 
 function isLost({ failuresInAbsence = 0 }: Target): boolean {
