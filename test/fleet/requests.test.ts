@@ -112,7 +112,7 @@ it('slow answers are a warning, and a stranger alone causes no critical message'
   shop.slowShare = 0.5;
   await expectTexts(fleet, '4m', /^Warning: requests to shop on web-1 are slow: \d\d % slower than 1\.2 s/);
   shop.slowShare = 0;
-  await expectTexts(fleet, '4m', /^Resolved: requests to shop on web-1 are fast again/);
+  await expectTexts(fleet, '4m', /^Resolved: requests to shop on web-1 are fast again after (?:3 min [3-5]|4 min)/);
   shop.strangerPerSecond = 9;
   await expectTexts(fleet, '4m', /^Warning: requests to shop on web-1 are failing: 7\d %/);
   shop.brokenShare = 0.7;

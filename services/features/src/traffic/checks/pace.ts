@@ -10,7 +10,8 @@ import type { Now } from '@starling/gossip';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { isConclusive, isFailure } from '../../platform/probes/outcomes.js';
 import { type Attempts, raisedIntervalMs } from '../../core/verdicts/attempts.js';
-import type { ProbeFailure } from './record.js';
+import type { ProbeFailure, Vote } from './record.js';
+import { mayEndPartly, Recovery } from './recovery.js';
 
 /** The shortest delay between two probes. */
 export const minDelayMs = 100;
@@ -21,6 +22,9 @@ const rateLimitWindowMs = 60_000;
 const restraintMs = 3_600_000;
 /** Another prober's suspicion is repeated with each measurement, and counts for this time. */
 const followMs = 60_000;
+
+/** A check that is down is probed after this share of the outage so far, which bounds the error of the outage's duration. */
+const outagePrecision = 0.1;
 
 /** Says whether this prober has a suspicion itself, or follows another prober. */
 export type Suspicion = 'own' | 'followed';
@@ -48,10 +52,15 @@ export class Pace {
   #firstFailure: Now | null = null;
   #restrainedUntilMs = Number.NEGATIVE_INFINITY;
   #followsUntilMs = Number.NEGATIVE_INFINITY;
+  #recovery: Recovery | undefined;
   readonly #mayRaiseRate: (suspicion: Suspicion) => boolean;
 
   constructor(mayRaiseRate: (suspicion: Suspicion) => boolean) {
     this.#mayRaiseRate = mayRaiseRate;
+  }
+
+  get isRecovering(): boolean {
+    return this.#recovery !== undefined;
   }
 
   /** Returns false for a failure that the raised rate may have provoked. Call this method with each result. */
@@ -72,6 +81,22 @@ export class Pace {
     if (mayBeProvoked && !this.#realFailures.has(kind)) this.#doubted = { kind, atMs: start.monotonicMs };
     else this.#realFailures.add(kind);
     return this.#doubted === null;
+  }
+
+  /**
+   * Returns true for a passing probe that does not end an outage yet (recovery.ts). Call this method with each counted result.
+   * @param vote the result that this prober has published last
+   */
+  doubtsRecovery(check: Timing, attempts: Attempts, vote: Vote, { outcome }: ProbeFailure, start: Now): boolean {
+    const { monotonicMs } = start;
+    const hasPassed = outcome === 'passed';
+    const mayRepeat = !check.hasOwnInterval && monotonicMs >= this.#restrainedUntilMs;
+    const isDownAgain = attempts.isDown && !attempts.quality.unreliable;
+    if (!mayRepeat || isDownAgain || !mayEndPartly(vote, start.wallMs)) this.#recovery = undefined;
+    else if (hasPassed) this.#recovery ??= new Recovery(monotonicMs);
+    const isInDoubt = this.#recovery?.staysInDoubt(!hasPassed, attempts.quality, monotonicMs) === true;
+    if (hasPassed && !isInDoubt) this.#recovery = undefined;
+    return hasPassed && isInDoubt;
   }
 
   /**
@@ -102,6 +127,7 @@ export class Pace {
       const remainingMs = this.#doubted.atMs + rateLimitWindowMs - now.monotonicMs;
       return remainingMs < regularDelayMs + check.intervalMs ? Math.max(remainingMs, regularDelayMs) : regularDelayMs;
     }
+    if (outcome === 'passed' && this.isRecovering) return this.#hasten('extra', check, minDelayMs);
     const { failingSinceMs, isDown } = attempts;
     if (failingSinceMs !== null && !isDown)
       return this.#hasten('confirmation', check, Math.min(check.intervalMs, raisedIntervalMs));
@@ -111,7 +137,13 @@ export class Pace {
     // Probe when the allowed outage ends, so that a long interval does not lengthen the allowed outage.
     const decisiveAtMs =
       (failingSinceMs ?? Number.NEGATIVE_INFINITY) + check.allowedOutageMs - unansweredMsOf(check, { outcome });
-    return decisiveAtMs > start.wallMs ? Math.min(delayMs, Math.max(minDelayMs, decisiveAtMs - now.wallMs)) : delayMs;
+    if (decisiveAtMs > start.wallMs) return Math.min(delayMs, Math.max(minDelayMs, decisiveAtMs - now.wallMs));
+    return failingSinceMs === null ? delayMs : this.#delayInOutage(check, now.wallMs - failingSinceMs, delayMs);
+  }
+
+  #delayInOutage({ hasOwnInterval }: Timing, outageMs: number, delayMs: number): number {
+    const preciseMs = Math.max(2 * raisedIntervalMs, outagePrecision * outageMs);
+    return preciseMs < delayMs && !hasOwnInterval && this.#mayRaiseRate('own') ? preciseMs : delayMs;
   }
 
   /**

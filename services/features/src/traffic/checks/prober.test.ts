@@ -11,6 +11,7 @@ async function probeSite(fields: object, statusOf: (requests: number[], now: num
   const time = new VirtualTime();
   const requests: number[] = [];
   const downAt: number[] = [];
+  const recoveries: { at: number; isUnreliable: boolean }[] = [];
   const prober: Prober = new Prober({
     clock: time,
     scheduler: time.scheduler,
@@ -24,14 +25,19 @@ async function probeSite(fields: object, statusOf: (requests: number[], now: num
       return { outcome: status === 200 ? 'passed' : 'wrong-status', status, durationMs: 5, certificate: null };
     },
     earlierVoteOf: () => undefined,
-    onOutcome: () => prober.votes().votes[0]?.outcome !== 'passed' && downAt.push(time.monotonicMs / 1_000),
+    onOutcome: () => {
+      const at = time.monotonicMs / 1_000;
+      const isUnreliable = prober.qualities()[0]?.quality.unreliable?.isConfirmed === true;
+      if (prober.votes().votes[0]?.outcome !== 'passed') downAt.push(at);
+      else if (downAt.length > 0) recoveries.push({ at, isUnreliable });
+    },
     onQuality: () => undefined,
     onResolverFailure: () => undefined,
     ownDelay: new OwnDelay({ scheduler: time.scheduler }),
   });
   prober.setChecks((await validPolicy({ checks: { api: { url: 'http://api/', ...fields } } })).checks);
   await time.advance(600_000);
-  return { requests, downAt, lastPasses: prober.lastPasses(), quality: prober.qualities()[0]?.quality };
+  return { requests, downAt, recoveries, lastPasses: prober.lastPasses(), quality: prober.qualities()[0]?.quality };
 }
 
 it.each([
@@ -104,4 +110,22 @@ it('a failing check tells its last unbroken series of passes', async () => {
   const passes = requests.filter((at, index) => index >= 2 && at <= 400);
   expect(atMs - firstAtMs).toBe(1_000 * ((passes.at(-1) ?? 0) - (passes[0] ?? 0)));
   expect(lastPasses[0]?.maxPauseMs).toBe(1_000 * Math.max(...passes.slice(1).map((at, i) => at - (passes[i] ?? 0))));
+});
+
+it('an outage ends within ten seconds of its repair', async () => {
+  const { recoveries } = await probeSite({}, (_, now) => (now >= 60 && now < 143 ? 502 : 200));
+  expect(recoveries).toEqual([{ at: expect.toSatisfy((at: number) => at <= 153), isUnreliable: false }]);
+});
+
+it('an outage after which one of two replicas still fails continues as an unreliable check', async () => {
+  const { recoveries } = await probeSite({}, ({ length }, now) => (now < 200 || length % 2 === 0 ? 502 : 200));
+  expect(recoveries).toEqual([{ at: expect.toSatisfy((at: number) => at <= 290), isUnreliable: true }]);
+});
+
+it('the probes that confirm a recovery do not turn a rate limit into a lasting fault', async () => {
+  const { recoveries, quality } = await probeSite({}, (requests, now) => {
+    if (now < 200) return 502;
+    return now - (requests.at(-2) ?? 0) < 1 ? 429 : 200;
+  });
+  expect([recoveries.length, quality?.unreliable]).toEqual([1, null]);
 });

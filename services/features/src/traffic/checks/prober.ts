@@ -10,6 +10,7 @@ import type { OwnDelay, ServiceTimeOf } from '../../core/verdicts/own-delay.js';
 import { goodQuality, hasLevelChanged, type Quality } from '../../core/verdicts/quality.js';
 import { minDelayMs, Pace, shortestIntervalMsOf, type Suspicion, unansweredMsOf } from './pace.js';
 import type { CheckQuality, ErrorPage, LastPass, ProbeFailure, Vote, Votes } from './record.js';
+import { relapseMs } from './recovery.js';
 import { emptyStrip, markStrip, shiftStrip } from '../../platform/probes/strip.js';
 
 /** A check result from the time before this node began to run the check. `atMs` is when the result was published. */
@@ -195,7 +196,6 @@ export class Prober {
       const running = previous.get(check.name);
       if (running?.check.id === check.id && running.check.intervalMs === check.intervalMs) {
         running.check = check;
-        running.attempts.limits = check.limits;
         this.#tasks.set(check.name, running);
         previous.delete(check.name);
         continue;
@@ -256,8 +256,11 @@ export class Prober {
       failuresForDown: isResolverFailure(outcome) && check.target.protocol !== 'dns' ? 3 : 2,
       dueAttempts: pace.probesSinceFailure(check, start),
     };
+    attempts.limits = pace.isRecovering ? { ...check.limits, unreliableForMs: relapseMs } : check.limits;
     if (isConclusive(outcome)) attempts.add(attempt, start);
+    const isUnproven = pace.doubtsRecovery(check, attempts, task.vote, result, start);
     scheduleNext();
+    if (isUnproven) return;
     const sinceMs = attempts.failingSinceMs ?? start.wallMs;
     // An outage that has been reported stays reported, also across a restart of this node.
     const isAllowedOutage =
