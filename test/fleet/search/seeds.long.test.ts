@@ -59,3 +59,8 @@ it('a server that recovers from its reboot does not take an outage from the serv
   const texts = await expectRightAnswers({ ...scenarioOf(810_033), circumstance: 'restarted' });
   expect(texts.filter((text) => text.includes('no longer explains'))).toEqual([]);
 });
+
+it('a stopped database does not become the victim of a full disk while its node restarts', async () => {
+  const texts = await expectRightAnswers({ ...scenarioOf(810_080), circumstance: 'restarted' });
+  expect(texts.filter((text) => text.includes('not recovered with its cause'))).toEqual([]);
+});

@@ -69,6 +69,8 @@ interface Tracked extends Writable<Problem> {
   goodSinceMs: number | null;
   /** When the last outage among the victims was resolved. */
   harmEndedAtMs?: number;
+  /** True if another incident has taken this problem over while nobody could see this problem. */
+  wasAbsorbedUnseen?: boolean;
 }
 
 export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume'> {
@@ -214,6 +216,11 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
       problem.incidentId = finding.incident;
       problem.hasVictims = true;
     }
+    // A cause that was out of sight for a moment, as during a restart of its node, is no victim of its stand-in.
+    const isCauseAgain = problem.wasAbsorbedUnseen === true && finding.role === 'cause';
+    if (isCauseAgain && problem.cause?.finding.suspicion === undefined && problem.cause?.state === 'firing')
+      this.#release(problem);
+    problem.wasAbsorbedUnseen = false;
     problem.state = 'firing';
     problem.wasSeen = true;
     problem.incarnation = node?.incarnation;
@@ -392,6 +399,7 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
     const causeAgeMs = isIncident(root) ? this.#now.monotonicMs - root.addedAtMs : null;
     if (isOlder && !findException(idExceptions, { former, causeAgeMs }, this.#exceptions)) this.#passId(former, root);
     this.#link(former, root);
+    former.wasAbsorbedUnseen = former.state === 'unknown';
   }
 
   #passId(former: Tracked, root: Tracked): void {
