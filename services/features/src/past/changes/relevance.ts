@@ -89,18 +89,23 @@ export class Relevance {
   }
 
   concerns(change: PlacedChange): boolean {
-    const { type, subject, node } = change;
-    const { cause } = this.#finding;
-    if (type === 'policy') {
-      const isRecent = startMsOf(this.#finding) - change.atMs <= policyWindowMs;
-      return isRecent && (cause === 'policy-invalid' || this.#hasPolicyChanged(subject, this.#finding));
-    }
+    const { type, node } = change;
+    if (type === 'policy') return this.#followsPolicy(change);
     // A drain can leave a workload without room, whichever machine it ran on.
     if (type === 'cordoned' && this.#type === 'workload') return factsOf(this.#finding).reason === 'unschedulable';
     if (node === null) return type === 'mark' || this.isOnPath(change);
     // Nodes up to release 0.3.0 report each pod that comes or goes, which is no change of its workload.
     if (isOfWorkload(change)) return type === 'rollout' && this.isOnPath(change);
     return this.machines.has(node) && !this.#isOfOtherApplication(change) && this.#fitsFinding(change);
+  }
+
+  /** A new check that has passed once is written correctly, so the policy is not to blame for its outage. */
+  #followsPolicy({ subject: version, atMs }: PlacedChange): boolean {
+    const finding = this.#finding;
+    const passes = finding.cause === 'check-down' ? (this.#graph?.passesOf(finding.about ?? '') ?? []) : [];
+    if (startMsOf(finding) - atMs > policyWindowMs || passes.some(({ isOfRequests }) => isOfRequests !== true))
+      return false;
+    return finding.cause === 'policy-invalid' || this.#hasPolicyChanged(version, finding);
   }
 
   #fitsFinding(change: PlacedChange): boolean {
