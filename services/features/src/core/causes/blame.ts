@@ -47,11 +47,8 @@ const preferUnsilenced: Exception<{
     'Both servers of the shop log errors, and app-1 is silenced, so app-2 is the cause and the silence hides no outage.',
   mends:
     'Hidden harm: a bad release on both servers was filed under the silenced server, and nobody was told (e1aa592b).',
-  applies: ({ preferred, other, context: { isSilenced, history } }) => {
-    // A fault that is still recovering from a planned stop sends no message either.
-    const isMuted = ({ finding }: Fault): boolean => isSilenced(finding) || history.wasExpected(finding);
-    return isMuted(other) && !isMuted(preferred);
-  },
+  applies: ({ preferred, other, context }) =>
+    context.isSilenced(other.finding) && !context.isSilenced(preferred.finding),
 };
 
 export const blameExceptions = [clearedCauseStaysCleared, preferUnsilenced] as const;
@@ -72,7 +69,7 @@ export function findCauses(faults: readonly Fault[], context: GroupingContext): 
     const ruledOut: Dismissal[] = [];
     for (const link of linksAt.get(victim.subject.id) ?? []) {
       if (link.cause.subject.id === victim.subject.id || link.isFailedProbe === true) continue;
-      if (hasKilled(link.cause, victim)) continue;
+      if (hasKilled(link.cause, victim) || isExpectedFailure(link.cause, victim, context)) continue;
       const candidate = { ...link, victim, context, hasLateEvidence: late.has(link.cause) };
       const objection = objectionTo(candidate);
       if (objection === undefined) explaining.push(link);
@@ -119,6 +116,11 @@ export function blame(
   for (const [victim, blamed] of findCauses(faultsOf(findings, kindOf), context).causes)
     causes.set(victim.finding, { ...blamed, cause: blamed.cause.finding });
   return { causes };
+}
+
+/** A check that is expected to fail around a planned stop sends no message, so it must not lead a fault that alerts. */
+function isExpectedFailure({ subject, finding }: Fault, victim: Fault, { history }: GroupingContext): boolean {
+  return subject.type === 'check' && history.wasExpected(finding) && !history.wasExpected(victim.finding);
 }
 
 function leastDoubtful(blames: readonly Blame[]): Blame[] {
