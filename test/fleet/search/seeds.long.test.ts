@@ -64,3 +64,14 @@ it('a stopped database does not become the victim of a full disk while its node 
   const texts = await expectRightAnswers({ ...scenarioOf(810_080), circumstance: 'restarted' });
   expect(texts.filter((text) => text.includes('not recovered with its cause'))).toEqual([]);
 });
+
+it('a webhook gets the end of a lead whose outage has moved to a silenced fault', async () => {
+  expect(await expectRightAnswers({ ...scenarioOf(820_037), circumstance: 'early' })).not.toEqual([]);
+});
+
+it('the first policy is no lead for a check that has passed', async () => {
+  const { messages } = await play({ ...scenarioOf(820_023), circumstance: 'early' });
+  const chat = messages.map(({ text }) => text).join('\n');
+  expect(chat).toContain('Critical: shop is down');
+  expect(chat).not.toContain('a new policy was applied');
+});

@@ -23,7 +23,7 @@ import { absenceAwaitsLateNodes, victimEndsWithKnownCause, warningAwaitsConfirma
 import { itemOf, lateItemOf } from './item.js';
 import { type IncidentSummary, type MessageItem, readNote } from './message.js';
 import { MissedFaults } from './missed-faults.js';
-import { maxLagMs, ProblemNews, replacedCausesOf } from './problem-news.js';
+import { announcedHarmOf, maxLagMs, ProblemNews, replacedCausesOf } from './problem-news.js';
 import { followUps, type Reason } from './reason.js';
 import type { Addressee } from './recipients.js';
 import type { Routing } from './routing.js';
@@ -341,7 +341,8 @@ export class NotificationPlan {
       cause !== undefined &&
       (cause.problem.state === 'firing' || cause.isTold) &&
       (!cause.isSilenced || news.isSilenced);
-    return [root, direct].find(speaks) ?? replacedCausesOf(news, this.#news.values()).find(speaks) ?? news;
+    const cause = [root, direct].find(speaks) ?? replacedCausesOf(news, this.#news.values()).find(speaks);
+    return cause ?? announcedHarmOf(news, this.#news.values()).find(speaks) ?? news;
   }
 
   #dueAt({ incident, readyMs }: Waiting, { turnDelayMsOf }: Senders): number {

@@ -466,6 +466,13 @@ export function replacedCausesOf(victim: ProblemNews, all: Iterable<ProblemNews>
   );
 }
 
+/** Returns the announced harm of a replaced lead. That harm speaks for the lead if people hear nothing of the new cause. */
+export function announcedHarmOf({ problem, finding }: ProblemNews, all: Iterable<ProblemNews>): ProblemNews[] {
+  const { symptom } = factsOf(finding);
+  if (problem.state !== 'inhibited' || symptom === undefined) return [];
+  return [...all].filter((harm) => harm.finding.about === symptom && harm.hasOwnMessage && harm.isAlerting);
+}
+
 /**
  * Returns the severity that people knew before a restart. Around a restart, a check that is down has no result for a
  * moment, which is shown as a warning. The return of its result must not count as a warning that has become critical.
