@@ -75,3 +75,8 @@ it('the first policy is no lead for a check that has passed', async () => {
   expect(chat).toContain('Critical: shop is down');
   expect(chat).not.toContain('a new policy was applied');
 });
+
+it('the crash of a promoted replica is not blamed on its long-dead primary', async () => {
+  const texts = await expectRightAnswers({ ...scenarioOf(830_016), circumstance: 'twice' });
+  expect(texts.at(-1)).toMatch(/^Critical: .*replica on host-2 was killed/);
+});
