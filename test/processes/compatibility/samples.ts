@@ -211,9 +211,12 @@ function replicaSample(
   describe: (entry: ReplicatedEntry) => unknown,
   expected: unknown,
 ): Sample {
-  // Node.js computes the public key `x` from `d`.
-  const jwk = { kty: 'OKP', crv: 'Ed25519', d: Buffer.alloc(32, 1).toString('base64url'), x: '' };
-  const key = createPrivateKey({ format: 'jwk', key: jwk });
+  const pkcs8Prefix = Buffer.from('302e020100300506032b657004220420', 'hex');
+  const key = createPrivateKey({
+    format: 'der',
+    type: 'pkcs8',
+    key: Buffer.concat([pkcs8Prefix, Buffer.alloc(32, 1)]),
+  });
   const signer = { id: operatorIdOf(key), sign: (message: Uint8Array) => sign(null, message, key) };
   const withReplica = async (file: StoredFile, use: (replica: Replica) => unknown): Promise<unknown> => {
     const { scheduler } = new VirtualTime();
