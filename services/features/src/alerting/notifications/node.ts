@@ -22,7 +22,8 @@ import { withRecoveringSenders } from './broken-line.js';
 import { Deliveries } from './deliveries.js';
 import { senderFindings } from './findings.js';
 import { Heartbeat } from './heartbeat.js';
-import { Notifier, type SinkStatus } from './notifier.js';
+import { Notifier } from './notifier.js';
+import type { SinkStatus } from './outlets.js';
 import { type KnownPage, learnPageAddress, pageSettings } from './page-address.js';
 import { notificationsKind } from '../../records/notification-records.js';
 import { receiptsKind } from '../../records/receipts.js';
@@ -175,6 +176,7 @@ async function startSender(context: Context, page: KnownPage): Promise<RunningFe
     onEvent: (event) => {
       if (event.type === 'bundle-merged' && event.path === 'eager')
         notifier.onPushed(event.origin, event.bundle.timeMs);
+      if (event.type === 'member-forgotten') notifier.onMemberForgotten();
       // This event occurs at the same moment on all nodes. If a notification is already due, sending it now could make
       // two nodes send the same message. So let the notifier's timer send it.
       if (event.type !== 'views-compared') return;

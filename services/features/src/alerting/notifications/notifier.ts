@@ -14,7 +14,7 @@ import { linesOf, type Notification, type MessageContext } from './message.js';
 import { type Announcement, NotificationPlan, notificationTimes } from './notification-plan.js';
 import { notificationsKind, receiversKind, senderKind, type SenderState } from '../../records/notification-records.js';
 import { receiptsKind } from '../../records/receipts.js';
-import { type Outlet, type OutletOptions, Outlets } from './outlets.js';
+import { type Outlet, type OutletOptions, Outlets, type SinkStatus } from './outlets.js';
 import { ownAbsence, testMessage } from './own-findings.js';
 import { receiptKeyOf } from './receipts.js';
 import { accepts, isFor } from './recipients.js';
@@ -45,14 +45,6 @@ export interface NotifierOptions
    */
   readonly send: (sink: Sink, message: Notification, context: MessageContext) => Promise<void>;
   readonly store: (state: StoredState) => void;
-}
-
-export interface SinkStatus {
-  readonly name: string;
-  /** Why deliveries to this destination fail; null while they work. */
-  readonly failureReason: string | null;
-  readonly failures: number;
-  readonly dropped: number;
 }
 
 interface TestResult {
@@ -162,6 +154,13 @@ export class Notifier {
    */
   onPushed(origin: NodeId, createdAtMs: number): void {
     if (this.#view?.senders.has(origin)) this.#senderDelay.onRecord(origin, createdAtMs, this.#options.clock.now());
+  }
+
+  /** A forgotten sender may have had the only record of its messages. A few senders repeat that record for later nodes. */
+  onMemberForgotten(): void {
+    if (this.#outlets.all.length === 0 || this.#turns.rank(notificationsKind.name) >= activeSenders) return;
+    this.#options.publish(receiptsKind, this.#outlets.record);
+    this.#options.publish(notificationsKind, this.#counts.notified);
   }
 
   /**

@@ -24,6 +24,14 @@ export interface Outlet {
   takenAtMs: number;
 }
 
+export interface SinkStatus {
+  readonly name: string;
+  /** Why deliveries to this destination fail; null while they work. */
+  readonly failureReason: string | null;
+  readonly failures: number;
+  readonly dropped: number;
+}
+
 export interface OutletOptions {
   readonly self: { readonly id: NodeId };
   readonly sinks: readonly Sink[];
