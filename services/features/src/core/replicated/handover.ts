@@ -43,6 +43,14 @@ const timeoutMs = 4_000;
 /** A copy stays the same for this long, so that its pages fit together, and many questions cost one compression. */
 const copyLifetimeMs = 15_000;
 
+/** Gives a state a name that only the nodes of one cluster know, so that a peer in another cluster offers no copy. */
+export function ofCluster<Value, Stored>(
+  declaration: StateDeclaration<Value, Stored>,
+  scope: string,
+): StateDeclaration<Value, Stored> {
+  return { ...declaration, name: `${declaration.name} ${scope}` };
+}
+
 export class Handover {
   readonly #options: HandoverOptions;
   readonly #states = new Map<string, SharedState>();

@@ -7,6 +7,7 @@ import type { RecordKind } from '../../records/record-kind.js';
 import type { FeatureContext } from '../feature.js';
 import type { StateDeclaration } from '../state.js';
 import { confirmedEntries } from './confirmed-entries.js';
+import { ofCluster } from './handover.js';
 
 export interface UsualValue<Usual> {
   readonly name: string;
@@ -46,7 +47,7 @@ export async function openUsualValues<Usual, Published>(
   const state = await context.state(file);
   note(state.loaded ?? []);
   state.track(current, saveIntervalMs);
-  context.handOver(file, {
+  context.handOver(ofCluster(file, scope), {
     current,
     adopt: (copies) => {
       const confirmed = confirmedEntries(

@@ -6,6 +6,7 @@ import { toHex } from '@starling/gossip/format';
 import type { FeatureContext } from '../../core/feature.js';
 import { currentViewOf } from '../../core/finder.js';
 import { confirmedEntries } from '../../core/replicated/confirmed-entries.js';
+import { ofCluster } from '../../core/replicated/handover.js';
 import { decodeStored, type StateDeclaration, stored } from '../../core/state.js';
 import type { Task } from '../../platform/scheduler.js';
 import { keyOf } from '../../records/kubernetes/reports.js';
@@ -63,7 +64,7 @@ export async function openChangeLog(context: FeatureContext, scope: string): Pro
   const state = await context.state(workloadChangesFile);
   if (state.loaded !== null) adopt([state.loaded]);
   state.track(current, saveIntervalMs);
-  context.handOver(workloadChangesFile, { current, adopt });
+  context.handOver(ofCluster(workloadChangesFile, scope), { current, adopt });
 
   let batch: Task | undefined;
   network.onRecord(workloadsKind, () => {
