@@ -112,7 +112,7 @@ const check = object(
       type: 'array',
       items: span,
       description:
-        'What probes, real requests and machines have shown the answering node in the last hour, oldest first. Absent before release 0.8.0',
+        'What probes, real requests and machines have shown in the last hour, oldest first. Absent before release 0.8.0',
     },
     cause: {
       type: 'string',

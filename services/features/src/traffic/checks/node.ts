@@ -42,6 +42,7 @@ import { watchFile } from '../../core/watch-file.js';
 import { availabilityFile } from './availability.js';
 import { withBalancedEntrances, withoutUnreachedEntrances } from '../entrances/entrance-findings.js';
 import { checkGraph } from './graph.js';
+import { keepTimelines } from './lasting-timelines.js';
 import { OwnChecks } from './own-checks.js';
 import { OwnEntrances } from '../entrances/own-entrances.js';
 import { blockedSiteFindings, brokenFromStartFindings } from '../entrances/host-findings.js';
@@ -161,6 +162,7 @@ export const checksFeatureWith = <Table extends SettingTable>(
       current: () => availability.histories,
       adopt: (copies) => availability.adopt(copies),
     });
+    await keepTimelines(context, checks.timelines);
     network.onRecord(policyStatusKind, () => checks.onMembersChanged());
     network.onRecord(entrancesKind, (node, list) =>
       context.guard(() => entrances?.onList(node, list).forEach((name) => checks.probeSoon(name))),

@@ -1,8 +1,11 @@
 import { expect, it } from 'vitest';
 import type { FinderView } from '../../core/finder.js';
+import { encodePages } from '../../core/replicated/handover-payloads.js';
+import { formatState, parseState } from '../../core/state.js';
 import type { CountedRequests } from '../../records/request-counts.js';
 import { Availability } from './availability.js';
-import { SiteTimelines } from './site-timelines.js';
+import { timelinesFile } from './lasting-timelines.js';
+import { SiteTimelines, type SpansBySite } from './site-timelines.js';
 import type { CheckVerdict } from './verdicts.js';
 
 const at = (seconds: number): number => Date.UTC(2027, 0, 10, 12) + 1_000 * seconds;
@@ -14,7 +17,7 @@ const broken: Partial<CountedRequests> = {
 };
 
 /** The probes of the site `shop` always pass. */
-function countedShop(sites = ['shop']) {
+function countedShop(sites = ['shop'], healthyAt = [0, 200]) {
   const availability = new Availability(null);
   const timelines = new SiteTimelines(availability);
   const verdicts = [
@@ -37,7 +40,7 @@ function countedShop(sites = ['shop']) {
     };
     timelines.update(verdicts, view as unknown as FinderView, { monotonicMs: 1_000 * seconds, wallMs: at(seconds) });
   };
-  for (const seconds of [0, 200]) publish(seconds, { a: {} });
+  for (const seconds of healthyAt) publish(seconds, { a: {} });
   return { availability, timelines, publish };
 }
 
@@ -66,4 +69,45 @@ it("good counts outlast their router's machine, and a probe that passed beside a
   expect(timelines.passesOf('shop', []).at(-1)).toMatchObject({ lastMs: at(200), isOfRequests: true });
   const probes = { firstMs: at(0), lastMs: at(440), maxPauseMs: 60_000 };
   expect(Math.max(...timelines.passesOf('shop', [probes]).map(({ lastMs }) => lastMs))).toBe(at(300));
+});
+
+const throughFile = (spans: SpansBySite): SpansBySite => parseState(timelinesFile, formatState(timelinesFile, spans));
+
+function shopAfterFault(): SiteTimelines {
+  const { timelines, publish } = countedShop();
+  publish(450, { a: broken });
+  publish(540, { a: { harmUntilMs: at(450) } });
+  return timelines;
+}
+
+it.each([
+  ['before', []],
+  ['after', [520]],
+])(
+  'a node that gets copies %s it lists a site shows what two copies confirm, and counts none of it',
+  (_, healthyAt) => {
+    const old = shopAfterFault();
+    const invented = new Map([['shop', [{ fromMs: at(-900), untilMs: at(540), probedShare: 1, harms: new Map() }]]]);
+    const { timelines, availability, publish } = countedShop(['shop'], healthyAt);
+    timelines.adopt([invented, old.allSpans, old.allSpans].map(throughFile), at(540));
+    for (const seconds of [540, 560]) publish(seconds, { b: {} });
+    expect(timelines.spansOf('shop', at(560))).toEqual(old.spansOf('shop', at(560)));
+    expect(availability.totalsOf('shop', 'day', at(560)).observedSeconds).toBe(560 - (healthyAt[0] ?? 540));
+  },
+);
+
+it('a copy does not replace what a node has seen itself', () => {
+  const timelines = shopAfterFault();
+  const before = timelines.spansOf('shop', at(540));
+  timelines.adopt([countedShop(['shop'], [0, 270, 540]).timelines.allSpans], at(540));
+  expect(timelines.spansOf('shop', at(540))).toEqual(before);
+});
+
+it('the timelines of many sites are cut to what can be stored and handed on, which is a fault of 2,000 sites', () => {
+  const spans = shopAfterFault().allSpans.get('shop') ?? [];
+  const all = new Map(Array.from({ length: 5_000 }, (_, i) => [`shop-${i}.example.com`, spans]));
+  const text = formatState(timelinesFile, all);
+  expect(text.length).toBeLessThan(timelinesFile.maxBytes);
+  expect(encodePages(text, true)).not.toBeNull();
+  expect(parseState(timelinesFile, text).size).toBeGreaterThanOrEqual(2_000);
 });

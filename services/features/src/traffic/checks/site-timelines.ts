@@ -5,7 +5,7 @@
  * A counter that is not named after one site, such as the counter of a backend or of a shared log, also has a timeline under its own name.
  */
 import { groupBy, type SiteSpan } from '@starling/contract';
-import type { Now } from '@starling/gossip';
+import { BoundedMap, type Now } from '@starling/gossip';
 import type { PassSeries } from '../../core/causes/subject.js';
 import type { FinderView } from '../../core/finder.js';
 import { median } from '../../core/verdicts/attempts.js';
@@ -20,8 +20,10 @@ import {
 } from '../../records/request-counts.js';
 import type { Availability } from './availability.js';
 import { CountedHarm, type GoodTimes } from './counted-harm.js';
-import { type Evidence, Timeline } from './timeline.js';
+import { confirmedSpans, type Evidence, filled, type Span, Timeline } from './timeline.js';
 import { type CheckPlace, type CheckVerdict, localVerdictOf } from './verdicts.js';
+
+export type SpansBySite = ReadonlyMap<string, readonly Span[]>;
 
 type View = Pick<FinderView, 'nodes' | 'record' | 'localTime'>;
 
@@ -30,6 +32,7 @@ const maxStepMs = 300_000;
 /** While no evidence changes, the time is counted in steps of at least this length. */
 const minStepMs = 10_000;
 const maxCounterTimelines = 300;
+const maxUnlistedSites = 2_000;
 const noCounters: readonly PlacedCounter[] = [];
 
 const countersByTimeline = derived((view: View): ReadonlyMap<string, readonly PlacedCounter[]> => {
@@ -44,6 +47,8 @@ const countersByTimeline = derived((view: View): ReadonlyMap<string, readonly Pl
 export class SiteTimelines {
   readonly #availability: Availability;
   #sites = new Map<string, Site>();
+  /** The spans of the sites that this node does not list yet, or has stopped listing, as while their probers are replaced. */
+  readonly #unlisted = new BoundedMap<string, readonly Span[]>(maxUnlistedSites);
   #previous: { readonly verdicts: readonly CheckVerdict[]; readonly alarms: string; readonly atMs: number } | undefined;
 
   constructor(availability: Availability) {
@@ -72,9 +77,41 @@ export class SiteTimelines {
       // A counter without a site is published only from its alarm on, and the alarm describes the minutes before.
       if (verdict === undefined && !known.has(name))
         site.timeline.append({ fromMs: wallMs - maxStepMs, untilMs: wallMs }, site.present);
+      this.#restore(name, site, wallMs);
       if (verdict !== undefined) site.applyVerdict(verdict, wallMs);
       site.counted.apply(counters.get(name) ?? noCounters, view, wallMs);
     }
+    this.#keepUnlisted(known);
+  }
+
+  get allSpans(): SpansBySite {
+    return new Map([
+      ...this.#unlisted,
+      ...[...this.#sites].map(([name, site]) => [name, site.timeline.spans] as const),
+    ]);
+  }
+
+  /** Fills the time about which this node knows nothing from the copies of its peers, or from its own file. */
+  adopt(copies: readonly SpansBySite[], nowMs: number): void {
+    for (const name of new Set(copies.flatMap((copy) => [...copy.keys()]))) {
+      const ofSite = copies.map((copy) => copy.get(name) ?? []);
+      const spans = confirmedSpans(ofSite, nowMs);
+      const site = this.#sites.get(name);
+      if (site !== undefined) site.timeline.inherit(spans);
+      else if (spans.length > 0) this.#unlisted.set(name, filled(this.#unlisted.get(name) ?? [], spans));
+    }
+  }
+
+  #restore(name: string, site: Site, nowMs: number): void {
+    const spans = this.#unlisted.get(name);
+    if (spans === undefined) return;
+    site.timeline.inherit(confirmedSpans([spans], nowMs));
+    this.#unlisted.delete(name);
+  }
+
+  #keepUnlisted(former: ReadonlyMap<string, Site>): void {
+    for (const [name, { timeline }] of former)
+      if (!this.#sites.has(name) && !name.startsWith(requestSubjectPrefix)) this.#unlisted.set(name, timeline.spans);
   }
 
   spansOf(name: string, nowMs: number): SiteSpan[] {

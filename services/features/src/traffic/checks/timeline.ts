@@ -3,6 +3,7 @@
  * needs several probes and an alarm several steps. So a source may correct the past, and the uptime gets each correction.
  */
 import type { SiteSpan } from '@starling/contract';
+import { confirmedEntries } from '../../core/replicated/confirmed-entries.js';
 import { sumOf } from '../../records/request-counts.js';
 
 /** What one counter of a router says about a time. */
@@ -27,14 +28,14 @@ export interface Period {
   readonly untilMs: number;
 }
 
-type Span = Evidence & Period;
+export type Span = Evidence & Period;
 
 /** Tells that the failing share of a period has changed. A share of null is unknown. */
 export type ShareListener = (period: Period, before: number | null, after: number | null) => void;
 
 /** This limit also bounds what one wrong time of a prober can take from an uptime. */
 const keptMs = 3_600_000;
-const maxSpans = 240;
+export const maxSpans = 240;
 /** The wall clock and the monotonic clock may differ this much within one step. */
 const toleranceMs = 1_000;
 
@@ -44,6 +45,15 @@ export class Timeline {
 
   constructor(onChange: ShareListener) {
     this.#onChange = onChange;
+  }
+
+  get spans(): readonly Span[] {
+    return this.#spans;
+  }
+
+  /** Fills the time about which this node knows nothing. The uptime is handed on by itself, so that time is not counted again. */
+  inherit(spans: readonly Span[]): void {
+    this.#spans = filled(this.#spans, spans);
   }
 
   append(period: Period, evidence: Evidence): void {
@@ -56,7 +66,7 @@ export class Timeline {
     this.#spans = joined([...kept, { ...evidence, fromMs, untilMs: period.untilMs }]);
   }
 
-  /** Replaces the evidence about a period. The time that this node has not observed stays unknown. */
+  /** Replaces the evidence about a period. The time without a span stays unknown. */
   correct(period: Period, edit: (evidence: Evidence) => Partial<Evidence>): void {
     if (period.fromMs >= period.untilMs) return;
     const corrected = (span: Span): Span => {
@@ -84,6 +94,42 @@ export class Timeline {
       slowRequestsRatio: requestShareOf(span, ({ isSlow }) => isSlow),
     }));
   }
+}
+
+/** Returns the evidence of the last hour that the copies of one timeline confirm. */
+export function confirmedSpans(copies: readonly (readonly Span[])[], nowMs: number): Span[] {
+  const lastHour = { fromMs: nowMs - keptMs, untilMs: nowMs };
+  const recent = copies.map((copy) => copy.filter(hasEvidence).flatMap((span) => within(span, lastHour)));
+  const pieces = confirmedEntries(
+    cutAlike(recent),
+    ({ fromMs }) => String(fromMs),
+    (span) => (span.probedShare ?? 0) + requestShareOf(span, () => true),
+  );
+  return joined(pieces.sort((a, b) => a.fromMs - b.fromMs));
+}
+
+/** Returns the known spans, and the parts of the other spans for which the known spans have no evidence. */
+export function filled(known: readonly Span[], others: readonly Span[]): Span[] {
+  // A later piece replaces an earlier piece of the same time.
+  const pieces = cutAlike([known, others, known.filter(hasEvidence)]).flat();
+  const byStart = new Map(pieces.map((piece) => [piece.fromMs, piece]));
+  return joined([...byStart.values()].sort((a, b) => a.fromMs - b.fromMs));
+}
+
+/** Cuts several timelines at the same times, so that two pieces have either the same period or no common time. */
+function cutAlike(timelines: readonly (readonly Span[])[]): Span[][] {
+  const endsMs = timelines.flat().flatMap(({ fromMs, untilMs }) => [fromMs, untilMs]);
+  const cutsMs = [...new Set(endsMs)].sort((a, b) => a - b);
+  return timelines.map((spans) =>
+    cutsMs.flatMap((fromMs, index) => {
+      const covering = spans.find((span) => span.fromMs <= fromMs && fromMs < span.untilMs);
+      return covering === undefined ? [] : { ...covering, fromMs, untilMs: cutsMs[index + 1] ?? fromMs };
+    }),
+  );
+}
+
+function hasEvidence({ probedShare, harms }: Evidence): boolean {
+  return probedShare !== null || harms.size > 0;
 }
 
 function requestShareOf({ harms }: Evidence, counts: (harm: RequestHarm) => boolean): number {
@@ -128,5 +174,9 @@ function joined(spans: readonly Span[]): Span[] {
 
 function isSameEvidence(a: Evidence, b: Evidence): boolean {
   if (a.probedShare !== b.probedShare || a.harms.size !== b.harms.size) return false;
-  return [...a.harms].every(([counter, harm]) => b.harms.get(counter) === harm);
+  return [...a.harms].every(([counter, harm]) => isSameHarm(harm, b.harms.get(counter)));
+}
+
+function isSameHarm(harm: RequestHarm, other: RequestHarm | undefined): boolean {
+  return harm.share === other?.share && harm.isSlow === other.isSlow && harm.isShared === other.isShared;
 }
