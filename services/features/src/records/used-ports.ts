@@ -99,7 +99,8 @@ export const dependenciesKind: RecordKind<Dependencies> = {
   shrinks: firstItemsOf<Dependencies>('further dependencies', 'uses', 'hints'),
   isEmpty: ({ uses, hints }) => uses.length + hints.length === 0,
   summary: 'The ports that the programs of the machine use, by node id, and whether their attempts fail.',
-  showsFault: ({ uses }) => uses.some(isFailing),
+  // A new edge may lead to the cause for which a message is waiting.
+  showsFault: ({ uses }, previous) => uses.some(isFailing) || uses.length > (previous?.uses.length ?? 0),
   examples: [
     { uses: [], hints: [] },
     {

@@ -150,7 +150,7 @@ export class HostEnds implements Ends {
       );
     return (
       this.ports.hasNewBacklog(monotonicMs) ||
-      this.#portsWithoutEdge(wallMs).length > 0 ||
+      this.portsWithoutEdge(wallMs).length > 0 ||
       [...this.#clients].some(isAsked)
     );
   }
@@ -268,7 +268,7 @@ export class HostEnds implements Ends {
   }
 
   /** Returns the ports for which an examined service of this machine waits, although no edge leads there. */
-  #portsWithoutEdge(wallMs: number): number[] {
+  portsWithoutEdge(wallMs: number): number[] {
     const hasNoEdge = (port: number): boolean => !this.edges.earned.some((edge) => edge.port === port);
     return this.#waitedPortsOf(this.#context.self.id, wallMs).filter(hasNoEdge);
   }
@@ -278,7 +278,7 @@ export class HostEnds implements Ends {
    * with a reset, as many TLS connections do, leaves no trace at either end, so its edge is not learned while it works.
    */
   #adoptWaitedServers(outgoing: readonly Flow[], wallMs: number): void {
-    const ports = this.#portsWithoutEdge(wallMs);
+    const ports = this.portsWithoutEdge(wallMs);
     for (const { address, port, connecting } of outgoing) {
       const node = connecting > 0 && ports.includes(port) ? this.#addresses.nodeAt(address) : null;
       if (node !== null && this.#portStateOf({ node, port }) !== undefined) this.edges.inherit({ node, address, port });
@@ -330,7 +330,7 @@ export class HostEnds implements Ends {
     const mayBeClient = (): boolean =>
       (hasUnmetMember ??= network.statuses().some(({ id, state }) => state === 'alive' && isUnmet(id)));
     const mayBeMember = (flow: Flow): boolean => (clients.has(flow) ? mayBeClient() : mayBeServer(flow));
-    this.#introductions?.update([...servers, ...clients], mayBeMember, nowMs, this.#portsWithoutEdge(wallMs));
+    this.#introductions?.update([...servers, ...clients], mayBeMember, nowMs, this.portsWithoutEdge(wallMs));
   }
 
   /** Publishes hints for the servers at ports on which a member listens, and holds back their edges meanwhile. */

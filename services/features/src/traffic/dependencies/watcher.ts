@@ -5,6 +5,7 @@ import { noteRead } from '../../core/blind-spots.js';
 import { ownNamespace } from '../../platform/machine/connections.js';
 import { scanIntervalMs } from '../../platform/machine/index.js';
 import { servedPortsKind } from '../../records/served-ports.js';
+import { serviceReportsKind } from '../../records/service-reports.js';
 import { containerLinksKind } from './containers/links.js';
 import type { Edge } from './edges.js';
 import type { HostEnds } from './host-ends.js';
@@ -30,6 +31,7 @@ export class Watcher {
   readonly #logged = new WeakSet<NonNullable<Edge['failure']>>();
   #containerUses: readonly Use[] = [];
   #searchedAtMs = Number.NEGATIVE_INFINITY;
+  #portsWithoutEdge: readonly number[] = [];
   /** True if the kernel has named the unit of a listening port, and so can also name the units of clients. */
   #hasUnitPorts: boolean;
 
@@ -54,7 +56,20 @@ export class Watcher {
     context.scheduler.after(firstListenersMs, () => this.#scanListeners());
     context.scheduler.every(namesRenewalMs, () => ends.renewNames());
     context.scheduler.after(scanIntervalMs, () => ends.renewNames());
+    context.network.onRecord(serviceReportsKind, (node) => {
+      if (node === context.self.id) this.#lookForWaitedServers();
+    });
     this.#publish();
+  }
+
+  /**
+   * Scans now if a service has begun to wait for a port to which no edge leads, as on a new node. The server is examined
+   * only once the edge is known, and the next tick may be too late for the first message.
+   */
+  #lookForWaitedServers(): void {
+    const ports = this.#ends.portsWithoutEdge(this.#context.clock.now().wallMs);
+    if (ports.some((port) => !this.#portsWithoutEdge.includes(port))) this.#learner.lookForCause();
+    this.#portsWithoutEdge = ports;
   }
 
   /** Scans now, because a finding that this machine may explain awaits its cause. */
@@ -116,7 +131,8 @@ export class Watcher {
     const { publish } = this.#context;
     const uses = byUrgency([...ownUses, ...this.#containerUses]);
     const shown = this.#showsNames ? uses : uses.map((use) => ({ ...use, units: [] }));
-    publish(dependenciesKind, { uses: shown, hints }, { faults: uses.filter(isFailing) });
+    const isUrgent = this.#portsWithoutEdge.length > 0;
+    publish(dependenciesKind, { uses: shown, hints }, { faults: uses.filter(isFailing), isUrgent });
     if (uses.length > 0) this.#publishTraits(uses);
     const served = this.#ends.served();
     const troubled = served.ports.filter(({ state }) => state !== 'open' && state !== 'loopback');
