@@ -37,6 +37,7 @@ export {
 } from './traffic/checks/record.js';
 export { entrancesKind } from './records/entrances/record.js';
 export { reachedPortsKind } from './records/entrances/reached-ports.js';
+export { usualWaitsKind } from './traffic/examination/record.js';
 export { requestCountsKind } from './records/request-counts.js';
 export { listeningPeersKind } from './records/stalls.js';
 export { stallsKind } from './members/presence/overload.js';

@@ -15,10 +15,13 @@
  * the baseline, which takes no wait from below a symptom (usual-waits.ts). That sample also finds a stuck or frozen client
  * that no check covers.
  */
-import type { Feature } from '../../core/feature.js';
+import type { Feature, FeatureContext } from '../../core/feature.js';
 import { logSettings } from '../../platform/foreign-text/settings.js';
-import { workloadSettings } from '../../platform/kubernetes/settings.js';
+import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
 import { consumerSettings, publishesNames } from '../../platform/machine/settings.js';
+import { tagOf } from '../../records/served-ports.js';
+import { serviceReportsKind } from '../../records/service-reports.js';
+import { dependenciesKind } from '../../records/used-ports.js';
 import { Examiner } from './examiner.js';
 import { withCulprits } from './findings.js';
 import { startLogJudge } from './log-access.js';
@@ -26,25 +29,33 @@ import { withObservations } from './observations.js';
 import { examinePods, withPodErrors } from './pods.js';
 import { Baselines, usualWaitsFile } from './saved-waits.js';
 import { withTrails } from './trail.js';
+import { openWorkloadWaits, publishWorkloadWaits } from './workload-waits.js';
 
 const saveIntervalMs = 15 * 60_000;
 
 const settings = {
   ...logSettings,
   ...consumerSettings,
+  ...daemonSetSettings,
 } as const;
 
 export const examinationFeature: Feature<typeof settings> = {
   settings,
   start: async (context) => {
     const { machine, self } = context;
-    const { logs, consumers } = context.settings;
+    const { logs, consumers, daemonSet } = context.settings;
     if (machine.host.system.type !== 'Linux') return { review: withCulprits };
     const showsNames = publishesNames(consumers, machine);
     const saved = await context.state(usualWaitsFile);
-    const baselines = new Baselines(saved.loaded);
+    const scope = daemonSet === null ? undefined : machine.cluster(daemonSet)?.scope;
+    const baselines = new Baselines(
+      saved.loaded,
+      scope === undefined ? undefined : await openWorkloadWaits(context, scope),
+    );
+    if (scope !== undefined) publishWorkloadWaits(context, baselines);
     saved.track(() => baselines.toSaved(context.clock.now().wallMs), saveIntervalMs);
     const examiner = new Examiner(context, logs ? startLogJudge(context, showsNames) : null, showsNames, baselines);
+    wakeForLateEdges(context, examiner);
     return {
       review: withCulprits,
       lookForCause: (subjects) => {
@@ -56,6 +67,15 @@ export const examinationFeature: Feature<typeof settings> = {
     };
   },
 };
+
+/** A new node learns an edge to this machine only while its service waits, after the search for a cause has passed. */
+function wakeForLateEdges({ network, self }: FeatureContext, examiner: Examiner): void {
+  network.onRecord(dependenciesKind, (client, { uses }) => {
+    const waits = network.record(serviceReportsKind, client)?.flatMap((report) => report.waits) ?? [];
+    const isOwnPort = (port: number): boolean => uses.some((use) => use.port === port && use.server === tagOf(self.id));
+    if (waits.some(({ port }) => isOwnPort(port))) examiner.wake();
+  });
+}
 
 const podSettings = { logs: settings.logs, ...workloadSettings } as const;
 

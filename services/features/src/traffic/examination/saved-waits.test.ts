@@ -1,7 +1,11 @@
 import { expect, it } from 'vitest';
+import { encodePages } from '../../core/replicated/handover-payloads.js';
+import { maxUsualValues } from '../../core/replicated/usual-values.js';
 import { formatState, parseState } from '../../core/state.js';
+import { waitLimits } from './record.js';
 import { Baselines, usualWaitsFile } from './saved-waits.js';
 import { edgeKeyOf } from './usual-waits.js';
+import { workloadWaitsFile } from './workload-waits.js';
 
 const end = { unit: 'worker.service', side: 'client', port: 6_379 } as const;
 const load = { waiting: 1, slow: 1, longestMs: 30_000 };
@@ -29,4 +33,15 @@ it('waits that are or may be part of a fault are not saved', () => {
   expect(baselines.toSaved(20_000).places).toEqual([]);
   host.forgetFaults(() => 20_000, 30_000);
   expect(baselines.toSaved(200_000).places).toEqual([]);
+});
+
+it('the usual waits of 2,000 workloads can be stored and handed on', () => {
+  const workloads = Array.from({ length: maxUsualValues }, (_, i) => ({
+    name: `workload team-${i % 40}/service-${i}`.padEnd(48, 'x'),
+    usual: Array.from({ length: waitLimits.ports }, (_port, j) => ({ ...load, port: 10_000 + i + j })),
+    atMs: 1_800_000_000_000,
+  }));
+  const text = formatState(workloadWaitsFile, workloads);
+  expect(text.length).toBeLessThan(workloadWaitsFile.maxBytes);
+  expect(encodePages(text, true)).not.toBeNull();
 });

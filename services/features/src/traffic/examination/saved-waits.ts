@@ -27,19 +27,24 @@ export const usualWaitsFile: StateDeclaration<SavedWaits> = {
   schema: stored.object({ places: stored.list(stored.object({ place: stored.text, edges: stored.list(edgeSchema) })) }),
 };
 
+/** Returns the edges that other nodes have learned at a place, or undefined if no node knows the place. */
+export type InheritedEdgesOf = (place: string) => readonly UsualEdge[] | undefined;
+
 /** Holds the baseline of each place. */
 export class Baselines {
   readonly #byPlace = new Map<string, UsualWaits>();
   /** The saved places that this run has not sampled yet. */
   readonly #unclaimed: Map<string, readonly UsualEdge[]>;
+  readonly #inheritedEdgesOf: InheritedEdgesOf | undefined;
 
-  constructor(saved: SavedWaits | null = null) {
+  constructor(saved: SavedWaits | null = null, inheritedEdgesOf?: InheritedEdgesOf) {
+    this.#inheritedEdgesOf = inheritedEdgesOf;
     this.#unclaimed = new Map(saved?.places.map(({ place, edges }) => [place, edges]));
   }
 
-  /** Returns a new baseline for a place, which continues the saved baseline if there is one. */
+  /** Returns a new baseline for a place, which continues the saved or inherited baseline if there is one. */
   open(place: string): UsualWaits {
-    const baseline = new UsualWaits(this.#unclaimed.get(place));
+    const baseline = new UsualWaits(this.#unclaimed.get(place) ?? this.#inheritedEdgesOf?.(place));
     this.#unclaimed.delete(place);
     this.#byPlace.set(place, baseline);
     return baseline;
