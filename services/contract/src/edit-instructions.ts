@@ -69,6 +69,17 @@ export function helmStep(helmRelease: string | undefined, path: string, value: u
     : { lead: `Run this ${inCheckout}:`, text: helmUpgrade(helmRelease, '--set-json', `${path}=${json}`) };
 }
 
+/** Returns the step that replaces the whole policy of a Helm release with a file. */
+export function helmStepForFile(helmRelease: string | undefined): EditInstructions {
+  const flags = ['--set-file', 'policy=policy.yaml'];
+  return helmRelease === undefined
+    ? { lead: 'Put your policy into this Helm value, and run helm upgrade with all your values:', text: 'policy' }
+    : {
+        lead: `Save your policy as policy.yaml ${inCheckout}, and run this there:`,
+        text: helmUpgrade(helmRelease, ...flags),
+      };
+}
+
 function helmUpgrade(helmRelease: string, ...flags: readonly string[]): string {
   // The answering node has chosen these names, and Helm would take a name that begins with a hyphen for a flag.
   const [, namespace = 'NAMESPACE', name = 'RELEASE'] = /^(\w[\w-]*)\/(\w[\w.-]*)$/.exec(helmRelease) ?? [];

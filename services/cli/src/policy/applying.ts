@@ -1,5 +1,12 @@
 /** Signs a policy with the operator key, and waits until the nodes confirm it. */
-import { listOf, type PolicyResponse, predatesMutes, printable, printableJson } from '@starling/contract';
+import {
+  helmStepForFile,
+  listOf,
+  type PolicyResponse,
+  predatesMutes,
+  printable,
+  printableJson,
+} from '@starling/contract';
 import { signEntry } from '@starling/features';
 import {
   findDoubts,
@@ -100,7 +107,7 @@ export async function applyPolicy(
     if (json) process.stdout.write(formatJson(before));
     return commandExitCodes.done;
   }
-  if (before.source === 'file') throw policyFileError(before);
+  if (before.source === 'file' || before.origin === 'helm') throw policyFileError(before);
   if (hasSkippedItems && !force)
     throw new CommandError('Upgrade these nodes first, or use --force. Nothing was changed.');
   if (typeof removalWarning === 'string' && !force) await confirm('Apply the file?', process.stdin, process.stderr);
@@ -123,7 +130,11 @@ export async function applyPolicy(
   return isAppliedEverywhere(answer) ? commandExitCodes.done : commandExitCodes.unhealthy;
 }
 
-export function policyFileError({ asOf }: PolicyResponse): CommandError {
+export function policyFileError({ asOf, origin, helmRelease }: PolicyResponse): CommandError {
+  if (origin === 'helm') {
+    const { lead, text } = helmStepForFile(helmRelease);
+    return new CommandError(`This command cannot change the policy from here. ${lead}\n\n${text}`);
+  }
   return new CommandError(
     `${printable(asOf.name)} takes its policy from the file in STARLING_POLICY. Change that file; on Kubernetes, change the chart value "policy".`,
   );
