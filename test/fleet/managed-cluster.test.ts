@@ -65,8 +65,7 @@ it('certificates that cert-manager does not renew are one incident, before and a
   expect(fleet.sentences()).toEqual([]);
 });
 
-/** Adds a machine, drains the old machine, and deletes it, as the upgrade of a node pool does. */
-async function replaceMachine(cluster: MadeUpCluster, old: string, name: string, drains = true): Promise<void> {
+function addMachine(cluster: MadeUpCluster, name: string): void {
   const { fleet } = cluster;
   const seeds = cluster.machineNames.map((other) => `${fleet.machine(other).address}:${gossipPort}`);
   fleet.add({
@@ -75,6 +74,12 @@ async function replaceMachine(cluster: MadeUpCluster, old: string, name: string,
     settings: { STARLING_MACHINE: name, STARLING_SEEDS: seeds.join() },
     prepare: (machine) => void (machine.node.adapt = (base, process) => withCluster(base, cluster, machine, process)),
   });
+}
+
+/** Adds a machine, drains the old machine, and deletes it, as the upgrade of a node pool does. */
+async function replaceMachine(cluster: MadeUpCluster, old: string, name: string, drains = true): Promise<void> {
+  const { fleet } = cluster;
+  addMachine(cluster, name);
   await fleet.run('40s');
   if (drains) cluster.drain(old);
   await fleet.run('40s');
@@ -111,6 +116,14 @@ it('the replacement of all machines pages nobody, and keeps incidents, silences 
       .sort();
   const before = await incidents();
   expect(before).toHaveLength(3);
+  const outagesOfBlog = async (from: string): Promise<number[]> => {
+    const { checks } = await fleet.api('listChecks', { from });
+    const { timeline = [] } = checks.find(({ name }) => name === 'blog.example') ?? {};
+    return timeline.flatMap(({ state, start, end }) => (state === 'down' ? [Date.parse(start), Date.parse(end)] : []));
+  };
+  // Each node dates a verdict by its arrival, so the times agree only within five seconds.
+  const outage = (await outagesOfBlog('node-1')).map((timeMs): unknown => expect.closeTo(timeMs, -4));
+  expect(outage).toHaveLength(2);
 
   for (const number of [1, 2, 3]) await replaceMachine(cluster, `node-${number}`, `new-${number}`);
   // Only a node that knows the usual answer takes status 404 for an outage.
@@ -119,11 +132,47 @@ it('the replacement of all machines pages nobody, and keeps incidents, silences 
   expect(fleet.takeTexts()).toEqual([]);
   await expectMessages([/^Critical: shop\.example is down[^]*404/]);
   expect(await incidents()).toEqual(before);
+  for (const name of cluster.machineNames) expect((await outagesOfBlog(name)).slice(0, 2)).toEqual(outage);
   expect((await fleet.api('listNodes')).nodes.map(({ name }) => name).sort()).toEqual(['new-1', 'new-2', 'new-3']);
 
   network.faults.delete('wiki/app');
   await expectMessages([/^Resolved: wiki\.example/]);
   expect(fleet.findings().find(({ name }) => name === 'docs.example')?.silence).toBeDefined();
+
+  await restartAll(cluster);
+  expect((await outagesOfBlog('new-1')).slice(0, 2)).toEqual(outage);
+});
+
+if (runsEverything)
+  it('a database that is locked just after its pod has moved is the first lead', async () => {
+    const policy = { checks: { blog: 'http://front.blog.svc.cluster.local/' } };
+    const cluster = await MadeUpCluster.start({ policy, warmUp: '250s' }, (prepared) => {
+      prepared.deploy('blog/front', 2, { calls: ['blog/db'] });
+      prepared.deploy('blog/db', 1, { calls: [], firstMachine: 2 });
+    });
+    const { fleet, network } = cluster;
+    cluster.drain('node-3');
+    await fleet.run('40s');
+    network.faults.set('blog/db', 'locked');
+    await fleet.run('2m');
+    expect(fleet.takeTexts(), fleet.describe()).toEqual([
+      expect.stringMatching(/^Critical: blog is down.*\n1\. blog\/db keeps its clients waiting/s),
+    ]);
+  });
+
+it('a node that joins after the sender of a message was deleted does not repeat that message', async () => {
+  const settings = { STARLING_ANNOUNCE_SILENCES: 'true' };
+  const cluster = await MadeUpCluster.start({ settings, warmUp: '40s' });
+  const { fleet } = cluster;
+  await fleet.api('addSilence', { query: { rule: 'memory-used', for: '1h' } });
+  await new Story(fleet).expectMessages([/^Warning: the rule memory-used is silenced/]);
+  const sender = fleet.messages[0]?.sender ?? '';
+  fleet.machine(sender).cutPower();
+  cluster.deleted.add(sender);
+  await fleet.run('1m');
+  addMachine(cluster, 'new-1');
+  await fleet.run('1m');
+  expect(fleet.takeTexts()).toEqual([]);
 });
 
 /** Stops all nodes before any of them starts again, so that no record outlasts the restart. */

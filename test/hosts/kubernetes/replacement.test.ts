@@ -2,11 +2,12 @@
  * A cluster's life: Starling is upgraded from its last release, all machines are replaced, and a release breaks one path. Each
  * test continues where the previous test has ended. test/fleet/managed-cluster.test.ts has the story in virtual time.
  */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type {
   ChangesResponse,
+  CheckInfo,
   ChecksResponse,
   IncidentsResponse,
   SeriesResponse,
@@ -14,7 +15,7 @@ import type {
 } from '@starling/contract';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { lastRelease, unpack } from '../../processes/compatibility/releases.js';
-import { chart, kubectl, nodePods, run } from './support/kubectl.js';
+import { chart, helm, kubectl, nodePods, run } from './support/kubectl.js';
 import { machine } from './support/machines.js';
 import { query } from './support/prometheus.js';
 import { assignments, release, upgrade, waitForRollout } from './support/release.js';
@@ -49,18 +50,35 @@ async function readPast() {
   };
 }
 
-/** Resolves to the wiki's downtime in the last day, as each node tells it. */
-async function downSecondsOfWiki(): Promise<number[]> {
-  const seconds: number[] = [];
+async function wikiOnEachNode(): Promise<(CheckInfo | undefined)[]> {
+  const answers: (CheckInfo | undefined)[] = [];
   for (const { metadata } of await nodePods(namespace)) {
     const command = ['exec', metadata.name, '--container', 'node', '--', 'starling', 'checks', '--json'];
     const { checks } = JSON.parse(
       (await run('kubectl', ['--namespace', namespace, ...command])).stdout,
     ) as ChecksResponse;
-    const day = checks.find(({ name }) => name === 'wiki.test')?.history?.day;
-    seconds.push((1 - (day?.availability ?? 1)) * (day?.observedSeconds ?? 0));
+    answers.push(checks.find(({ name }) => name === 'wiki.test'));
   }
-  return seconds;
+  return answers;
+}
+
+function downSecondsOf(site: CheckInfo | undefined): number {
+  const day = site?.history?.day;
+  return (1 - (day?.availability ?? 1)) * (day?.observedSeconds ?? 0);
+}
+
+/** Resolves to the wiki's downtime in the last day, as each node tells it. */
+async function downSecondsOfWiki(): Promise<number[]> {
+  return (await wikiOnEachNode()).map(downSecondsOf);
+}
+
+async function lineOfNotes(words: string): Promise<string> {
+  const notes = await helm(['get', 'notes', release, '--namespace', namespace]);
+  return notes.split('\n').find((line) => line.includes(words)) ?? 'false';
+}
+
+async function chartValues(): Promise<object> {
+  return JSON.parse(await helm(['get', 'values', release, '--namespace', namespace, '--output', 'json'])) as object;
 }
 
 async function untilFurtherVisits(count: number): Promise<void> {
@@ -143,6 +161,14 @@ it('every new node counts the outage that only the old nodes have seen', async (
   expect(Math.max(...seconds) - Math.min(...seconds)).toBeLessThan(15);
 });
 
+it('every new node has that outage in its timeline', async () => {
+  for (const wiki of await wikiOnEachNode()) {
+    const outages = wiki?.timeline?.filter(({ state }) => state === 'down') ?? [];
+    const downMs = outages.reduce((sum, { start, end }) => sum + Date.parse(end) - Date.parse(start), 0);
+    expect(Math.abs(downMs / 1_000 - downSecondsOf(wiki))).toBeLessThan(15);
+  }
+});
+
 it('a chart marks the time of the machines that are gone', async () => {
   const path = '/v1/series/values?metric=starling.service.memory.usage&by=service&from=1h';
   const { incomplete = [] } = await starling.request<SeriesResponse>(path);
@@ -174,4 +200,25 @@ it('the way back has mended the shop, and the chat has got only the fault and it
   await starling.untilMessage(/^Resolved: requests to shop\.test/, toldBeforeRelease);
   expect(shop.visits.slice(-20).filter(({ status }) => status !== 200)).toEqual([]);
   expect(titlesOf(starling.texts.slice(toldBeforeRelease))).toHaveLength(2);
+});
+
+it("the notes' helm test passes, and shows what doctor says", async () => {
+  const { status, stdout, stderr } = await run('sh', ['-c', await lineOfNotes('helm test')]);
+  expect(status, stdout + stderr).toBe(0);
+  expect(stdout).toMatch(/^Watched: 2 machines/m);
+});
+
+const policyText = 'rules:\n  memory-used:\n    above: 97%\n';
+
+it.for([
+  ['rules set memory-used --above 95%', { rules: { 'memory-used': { above: '95%' } } }],
+  ['apply - < policy.yaml', policyText],
+] as const)('"starling %s" prints a helm upgrade that changes only the policy', async ([command, policy]) => {
+  const file = join(previous, 'policy.yaml');
+  writeFileSync(file, policyText);
+  const paste = (lines: string) => run('sh', ['-c', lines.replace('policy.yaml', file)]);
+  const before = await chartValues();
+  const { stderr } = await paste(`${await lineOfNotes('starling()')}\nstarling ${command}`);
+  expect(await paste(/^helm upgrade .*/m.exec(stderr)?.[0] ?? 'false'), stderr).toMatchObject({ status: 0 });
+  expect(await chartValues()).toEqual({ ...before, policy });
 });

@@ -36,6 +36,8 @@ import { savedCounters } from './requests-sample.js';
 import { votesFile } from '../../../services/features/src/traffic/checks/saved-votes.js';
 import { healthFile } from '../../../services/features/src/kubernetes/cluster-health/saved-health.js';
 import { expectationsFile } from '../../../services/features/src/host/expectations/stored.js';
+import { timelinesFile } from '../../../services/features/src/traffic/checks/lasting-timelines.js';
+import { workloadWaitsFile } from '../../../services/features/src/traffic/examination/workload-waits.js';
 import { usualWaitsFile } from '../../../services/features/src/traffic/examination/saved-waits.js';
 import { dependenciesFile, namespaceEdgesFile } from '../../../services/features/src/traffic/dependencies/stored.js';
 import { sendersFile } from '../../../services/features/src/alerting/notifications/sender-memory.js';
@@ -478,6 +480,13 @@ export const samples: Readonly<Record<string, Sample>> = {
   'usual-requests.json': textSample(JSON.stringify, (text) => parseState(usualSharesFile, text), [
     { name: 'shop.example', usual: { failed: 0.002, left: 0, slow: 0.01 }, atMs: timeMs },
   ]),
+  'workload-waits.json': stateSample(workloadWaitsFile, [
+    { name: 'workload shop/queue', usual: [{ port: 6_379, waiting: 2, slow: 2, longestMs: 32_768 }], atMs: timeMs },
+  ]),
+  'site-timelines.json': stateSample(
+    timelinesFile,
+    new Map([['shop', [{ fromMs: timeMs, untilMs: timeMs + 60_000, probedShare: 1, harms: new Map() }]]]),
+  ),
   'removed-machines.json': textSample(JSON.stringify, (text) => parseState(removedMachinesFile, text), [
     { name: 'web-2', untilMs: timeMs },
   ]),
