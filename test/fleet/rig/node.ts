@@ -271,9 +271,15 @@ export class NodeService extends Service {
         },
         renewalObstacle: () => this.renewalObstacle,
       }),
-      securedParts: () => ({
+      securedParts: ({ scheduler }) => ({
         openTransport: async (listener) =>
-          (this.transport = new FleetTransport(machine, process, { fingerprint: key.leaf, uri }, listener)),
+          (this.transport = new FleetTransport(
+            machine,
+            process,
+            { fingerprint: key.leaf, uri },
+            listener,
+            scheduler.lostTime,
+          )),
         sign: (message) => toySign(key.publicKey, message),
         verifySignature: toyVerify,
         verifyCredential: (bytes) => {

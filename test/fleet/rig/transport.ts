@@ -1,5 +1,5 @@
 /** The gossip transport of the fleet. It behaves like QUIC, and measures its links with the real echo protocol. */
-import type { LinkReading, PacketCount, ProbeResult, ProbeType } from '@starling/features/node';
+import type { LinkReading, LostTime, PacketCount, ProbeResult, ProbeType } from '@starling/features/node';
 import type { Address, Channel, ConnectionEndCause, ConnectionId, PeerCertificate } from '@starling/gossip';
 import { Echo, increaseOf, isEcho } from '../../../services/node/src/transport/echo.js';
 import { transportLimits } from '../../../services/node/src/transport/transport-limits.js';
@@ -42,11 +42,19 @@ export class FleetTransport implements Transport {
   readonly #process: VirtualProcess;
   readonly #certificate: PeerCertificate;
   readonly #listener: TransportListener;
+  readonly #lostTime: LostTime;
   readonly #ends = new Map<ConnectionId, End>();
   #lastId = 0;
   #isOpen = true;
 
-  constructor(machine: Machine, process: VirtualProcess, certificate: PeerCertificate, listener: TransportListener) {
+  constructor(
+    machine: Machine,
+    process: VirtualProcess,
+    certificate: PeerCertificate,
+    listener: TransportListener,
+    lostTime: LostTime,
+  ) {
+    this.#lostTime = lostTime;
     this.#machine = machine;
     this.#process = process;
     this.#certificate = certificate;
@@ -94,16 +102,26 @@ export class FleetTransport implements Transport {
   /** Starts the timeout of each connection whose peer no longer answers. */
   checkPaths(): void {
     for (const end of this.#ends.values()) {
-      const isDead = (): boolean =>
-        !end.peer.#ends.has(end.peerId) || this.#hasMoved(end) || this.#lossTo(end.peer) === 1;
+      const isDead = (ignoresPause = false): boolean =>
+        !end.peer.#ends.has(end.peerId) || this.#hasMoved(end) || this.#lossTo(end.peer, ignoresPause) === 1;
       if (end.isTimingOut || !isDead()) continue;
       end.isTimingOut = true;
-      this.#process.after(unansweredMs + keepAliveMs * this.#machine.network.random(), () => {
+      const pingDelayMs = keepAliveMs * this.#machine.network.random();
+      const starvedUntilMs = this.#machine.timeline.nowMs + pingDelayMs + transportLimits.starvedUnansweredMs;
+      const { pausedUntilMs } = end.peer.#process;
+      const onTimeout = (): void => {
+        const remainingMs = starvedUntilMs - this.#machine.timeline.nowMs;
+        // A peer that has run between two stalls has answered, and the wait starts anew.
+        const hasAnswered = end.peer.#process.pausedUntilMs !== pausedUntilMs && !isDead(true);
+        if (!hasAnswered && isDead() && remainingMs > 0 && this.#lostTime.isStarved())
+          return void this.#process.after(remainingMs, onTimeout);
         end.isTimingOut = false;
+        if (hasAnswered) return this.checkPaths();
         if (!isDead()) return;
         this.#drop(end.id, unanswered, 'lost');
         end.peer.checkPaths();
-      });
+      };
+      this.#process.after(unansweredMs + pingDelayMs, onTimeout);
     }
   }
 

@@ -149,9 +149,9 @@ describe('a connection to a peer', () => {
   it('closes when the process is suspended, and the process notices when it resumes', async () => {
     const { ours, child, reports } = await peerProcess();
     child.kill('SIGSTOP');
-    const resumeAtMs = performance.now() + transportLimits.idleMs + 1_000;
+    const resumeAtMs = performance.now() + transportLimits.suspendedMs + 1_000;
     await eventually('the connection is dropped', () => ours.listener.closed.length === 1, 20_000);
-    await eventually('the idle timeout is over', () => performance.now() > resumeAtMs, 20_000);
+    await eventually('the stop counts as a suspension', () => performance.now() > resumeAtMs, 20_000);
     child.kill('SIGCONT');
     await eventually(
       'the process reports that its connection is closed',

@@ -200,7 +200,7 @@ describe('packets with the connection id of a peer and random content', () => {
         forge(1);
         return honest.listener.closed.length === 1;
       },
-      2 * transportLimits.idleMs,
+      transportLimits.idleMs / 2,
     );
     // Without it, the connection ended by the idle timeout, which is longer.
     expect(honest.transport.counters()['connections_closed_unanswered']).toBe(1);

@@ -194,11 +194,11 @@ it('every message that a TCP peer sent before it closed the connection arrives, 
   expect(b.listener.messages).toHaveLength(count);
 });
 
-it('a TCP endpoint closes its connections after the process was suspended for longer than the idle timeout', async () => {
+it('a TCP endpoint closes its connections after the process was suspended for longer than its peers wait', async () => {
   const [a, b] = [await openHonestEndpoint('TCP'), await openHonestEndpoint('TCP')];
   await connect(a, b);
   const now = performance.now.bind(performance);
-  const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + transportLimits.idleMs + 1_000);
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + transportLimits.suspendedMs + 1_000);
   onTestFinished(() => clock.mockRestore());
   const closed = await eventually('closed', () => a.listener.closed[0]);
   expect(closed.reason).toContain('was suspended');

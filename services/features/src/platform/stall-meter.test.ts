@@ -27,3 +27,16 @@ it('a short lag and a time without work are no lost time', () => {
   time.advanceSync(60_000);
   expect(time.scheduler.lostTime.totalMs()).toBe(0);
 });
+
+it('a process is starved from its second long stall on, until it has run freely for a while', () => {
+  const time = new VirtualTime();
+  const isStarvedAfter = (stallMs: number): boolean => {
+    time.scheduler.after(0, () => undefined);
+    time.monotonicMs += stallMs;
+    time.advanceSync(1_000);
+    return time.scheduler.lostTime.isStarved();
+  };
+  expect([20_000, 1_500, 60_000, 3_000].map(isStarvedAfter)).toEqual([false, false, false, true]);
+  time.advanceSync(90_000);
+  expect(time.scheduler.lostTime.isStarved()).toBe(false);
+});

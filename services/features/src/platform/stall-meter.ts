@@ -8,12 +8,16 @@ import type { Now } from '@starling/gossip';
 /** A shorter delay is the ordinary lag of a busy process. */
 const minStallMs = 500;
 const maxRememberedStalls = 16;
+/** A process is starved while this many long stalls have ended within the window. A still longer stall is a suspension. */
+const starvation = { count: 2, minStallMs: 3_000, maxStallMs: 30_000, windowMs: 90_000 } as const;
 
 export interface LostTime {
   /** Returns the sum of all stalls so far, including a stall whose overdue timer has not run yet. */
   totalMs(): number;
   /** Returns the longest of the latest stalls since `totalMs` returned the given sum, or 0. */
   longestStallSince(totalMs: number): number;
+  /** Returns true if the process keeps stalling for seconds at a time. */
+  isStarved(): boolean;
   /** Returns the sum of all delays so far, including the delays that are too short for a stall. */
   totalLagMs(): number;
   /** Returns how late the running task of the scheduler has started. */
@@ -36,7 +40,7 @@ export class StallMeter implements LostTime {
   #totalMs = 0;
   #shortDelaysMs = 0;
   #taskLagMs = 0;
-  #stalls: readonly { readonly totalBeforeMs: number; readonly durationMs: number }[] = [];
+  #stalls: readonly { readonly totalBeforeMs: number; readonly durationMs: number; readonly endMs: number }[] = [];
 
   constructor(clock: { now(): Now }) {
     this.#clock = clock;
@@ -72,10 +76,24 @@ export class StallMeter implements LostTime {
     return Math.max(0, ...since.map(({ durationMs }) => durationMs));
   }
 
+  isStarved(): boolean {
+    const nowMs = this.#clock.now().monotonicMs;
+    this.#countStall(nowMs);
+    const recent = this.#stalls.filter(
+      ({ durationMs, endMs }) =>
+        durationMs >= starvation.minStallMs &&
+        durationMs <= starvation.maxStallMs &&
+        nowMs - endMs < starvation.windowMs,
+    );
+    return recent.length >= starvation.count;
+  }
+
   #countStall(nowMs: number): void {
     if (nowMs - this.#dueAtMs < minStallMs) return;
     const durationMs = Math.round(nowMs - this.#dueAtMs);
-    this.#stalls = [...this.#stalls, { totalBeforeMs: this.#totalMs, durationMs }].slice(-maxRememberedStalls);
+    this.#stalls = [...this.#stalls, { totalBeforeMs: this.#totalMs, durationMs, endMs: nowMs }].slice(
+      -maxRememberedStalls,
+    );
     this.#totalMs += durationMs;
     this.#dueAtMs = nowMs;
   }

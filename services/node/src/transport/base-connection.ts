@@ -91,7 +91,7 @@ export abstract class BaseConnection<
 
   /** To be called when something is sent that the peer must acknowledge. */
   expectAnswer(withinMs: number = transportLimits.unansweredMs): void {
-    this.answerDeadline.expectBy(performance.now() + withinMs);
+    this.answerDeadline.expectWithin(withinMs, performance.now());
   }
 
   /** Messages sent or dropped since the last call. */

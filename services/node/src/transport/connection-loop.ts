@@ -314,12 +314,13 @@ export class ConnectionLoop {
   }
 
   /**
-   * Closes every connection after this process was suspended (SIGSTOP, a sleeping machine) for longer than the idle timeout.
-   * The peers have given the connections up; without this, it would take another idle timeout to notice.
+   * Closes every connection after this process was suspended (SIGSTOP, a sleeping machine), because the peers have given
+   * the connections up. A starved process keeps its connections, since starved peers still wait (answer-deadline.ts).
    */
   #detectSuspension(): void {
     // A stall counts from the first timer that was due, so the silence may have begun one keep-alive earlier.
-    if (this.#takeStallMs() + transportLimits.keepAliveMs <= transportLimits.idleMs) return;
+    if (this.#takeStallMs() + transportLimits.keepAliveMs <= transportLimits.suspendedMs) return;
+    if (systemScheduler.lostTime.isStarved()) return;
     for (const connection of this.#all())
       this.close(connection, transportCloseCodes.expired, closeReasons.wasSuspended);
   }

@@ -350,10 +350,9 @@ class TcpTransport extends BaseTransport<TcpConnection, TcpTransportOptions> {
   /** Looks at the deadlines of all connections. */
   #check(): void {
     const nowMs = performance.now();
-    const stallMs = this.#takeStallMs();
+    const wasSuspended = this.#takeStallMs() > transportLimits.suspendedMs && !systemScheduler.lostTime.isStarved();
     for (const connection of this.connections.values()) {
-      if (stallMs > transportLimits.idleMs)
-        this.end(connection, transportCloseCodes.expired, closeReasons.wasSuspended);
+      if (wasSuspended) this.end(connection, transportCloseCodes.expired, closeReasons.wasSuspended);
       this.#checkOne(connection, nowMs);
     }
   }

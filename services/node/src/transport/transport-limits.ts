@@ -6,8 +6,10 @@ export const transportLimits = {
   datagramOverheadBytes: 44,
   /** Requested from the kernel; a metric shows what it granted. */
   receiveBufferBytes: 4 * 1_048_576,
-  /** A connection that received nothing for this long is dead. */
-  idleMs: 15_000,
+  /** A connection that received nothing for this long is dead. The time covers a long stall of each end. */
+  idleMs: 60_000,
+  /** A process that was suspended for this long closes its connections, unless the process is starved. */
+  suspendedMs: 15_000,
   /**
    * The path is dead when nothing arrived for this long after data was sent, milliseconds: a NAT may have forgotten its
    * mapping, or the network is gone. Peers that notice this are how a failure is detected (docs/PROTOCOL.md 8.12).
@@ -15,6 +17,8 @@ export const transportLimits = {
   unansweredMs: 4_000,
   /** Stalls of this process postpone the deadline of an unanswered connection until they add up to this time. */
   stallBudgetMs: 15_000,
+  /** A starved process waits at least this long for an answer, which covers a stall of twenty seconds at the peer. */
+  starvedUnansweredMs: 25_000,
   /**
    * An end that sent nothing for this long sends a PING. The end that dialled does so sooner, on the ticks of the wall clock
    * (`limits.tickMs`), so its peer only answers.

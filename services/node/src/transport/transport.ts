@@ -132,7 +132,7 @@ export const closeReasons = {
   oversized: 'a message is too long',
   untrusted: 'its certificate is no longer trusted here',
   expired: 'the certificate has expired, or the connection has reached its maximum age',
-  wasSuspended: 'this process was suspended for longer than the idle timeout',
+  wasSuspended: 'this process was suspended for longer than its peers wait',
 } as const;
 
 /** Makes text of the peer safe to show, and truncates it. */
