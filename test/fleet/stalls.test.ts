@@ -5,6 +5,7 @@ import { isThorough } from '../support/repetitions.js';
 import { maxDeathMessageMs, playRandomStalls } from './random-stalls.js';
 import { Fleet } from './rig/fleet.js';
 import { hosts } from './rig/layouts.js';
+import { starve } from './rig/starvation.js';
 
 it('a death is told while all nodes stall for 1.5 s of every 2.2 s, and so is their overload', async () => {
   const fleet = await Fleet.start({ machines: hosts(3), warmUp: '30s' });
@@ -48,6 +49,16 @@ it('a killed node is told at once, and a node that stays frozen within 45 s', as
   fleet.machine('host-4').node.pause('1h');
   await fleet.run('45s');
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Critical: host-4 is missing/)]);
+});
+
+it('a starved sender calls a node whose port stays open missing only after five minutes', async () => {
+  const fleet = await Fleet.start({ machines: hosts(3), warmUp: '10s' });
+  for (const machine of fleet.machines.slice(0, 2)) starve(machine);
+  await fleet.run('1m');
+  fleet.machine('host-3').node.pause('1h');
+  await fleet.run('4m');
+  expect(fleet.takeTexts().join('\n')).not.toContain('missing');
+  await fleet.until(() => fleet.messages.some(({ text }) => text.startsWith('Critical: host-3 is missing')), '3m');
 });
 
 // With the seed 1038, the message about a return falls due after the death, which no stalling sender has noticed yet.

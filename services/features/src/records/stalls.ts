@@ -42,7 +42,7 @@ const patience = {
    * and the absent node cannot publish its later stalls.
    */
   minMs: 60_000,
-  /** A machine that is absent for this long is missing, whatever preceded its absence. */
+  /** A machine that is absent for this long is missing, unless a starved node knows that its port is open. */
   maxMs: 120_000,
 } as const;
 
@@ -60,13 +60,17 @@ export const stallsKind: RecordKind<readonly Stall[]> = {
 /** A lost peer whose gossip port has still accepted a connection. */
 export interface ListeningPeer {
   readonly node: NodeId;
-  /** The time of the loss: Unix time by the clock of the reporter. */
+  /** The time of the probe: Unix time by the clock of the reporter. */
   readonly atMs: number;
 }
 
 export const listeningLimits = {
   /** The patience after the loss. It covers a stall of twenty seconds, and the new connection afterwards. */
   waitMs: 25_000,
+  /** The patience of a starved node after a probe. It covers the stalls until the result of the next probe. */
+  starvedWaitMs: 75_000,
+  /** A starved node calls a frozen process missing after this time, although its port accepts connections. */
+  maxAbsenceMs: 5 * 60_000,
   maxPublished: 4,
 } as const;
 
@@ -86,9 +90,12 @@ export function withPatience(view: FinderView): NetworkSnapshot {
   const { cutOffSince, ...connected } = view.asOf;
   if (cutOffSince === undefined && !view.nodes.some(isSilent)) return view;
   let listening: ReadonlySet<NodeId> | undefined;
+  const isSelfStarved = isStarved(connected.node, view);
+  const waitMs = isSelfStarved ? listeningLimits.starvedWaitMs : listeningLimits.waitMs;
+  const maxAbsenceMs = isSelfStarved ? listeningLimits.maxAbsenceMs : patience.maxMs;
   const isExcused = (id: NodeId, absenceMs: number): boolean =>
     absenceMs < allowedAbsenceMs(id, view) ||
-    (absenceMs < patience.maxMs && (listening ??= listeningNodesOf(view)).has(id));
+    (absenceMs < maxAbsenceMs && (listening ??= listeningNodesOf(view, waitMs)).has(id));
   const nodes = view.nodes.map((node) =>
     isSilent(node) && isExcused(node.id, 1_000 * node.ageSeconds) ? asAlive(node) : node,
   );
@@ -106,6 +113,10 @@ export function patienceMsWith(node: NodeId, view: FinderView): number {
   return Math.min(patience.maxMs, patience.factor * stalledMs);
 }
 
+export function isStarved(node: NodeId, view: FinderView): boolean {
+  return recentStallsOf(node, view).length >= stallLimits.starvedCount;
+}
+
 /** Returns the published stalls of a node that count at a Unix time. */
 export function recentStalls(published: readonly Stall[] | undefined, wallMs: number): Stall[] {
   return (published ?? []).filter(({ atMs }) => Math.abs(wallMs - atMs) < patience.windowMs);
@@ -117,14 +128,14 @@ function allowedAbsenceMs(node: NodeId, view: FinderView): number {
   return Math.max(hasStalled ? patience.minMs : 0, patienceMsWith(node, view));
 }
 
-function listeningNodesOf({ nodes, record, ageMs }: FinderView): Set<NodeId> {
+function listeningNodesOf({ nodes, record, ageMs }: FinderView, waitMs: number): Set<NodeId> {
   const recent = nodes.flatMap(({ id }) =>
-    (record(listeningPeersKind, id) ?? []).filter(({ atMs }) => Math.abs(ageMs(id, atMs)) < listeningLimits.waitMs),
+    (record(listeningPeersKind, id) ?? []).filter(({ atMs }) => Math.abs(ageMs(id, atMs)) < waitMs),
   );
   return new Set(recent.map(({ node }) => node));
 }
 
-function isSilent({ state, stopReason }: NodeStatus): boolean {
+export function isSilent({ state, stopReason }: NodeStatus): boolean {
   return (state === 'suspect' || state === 'failed') && stopReason !== 'certificate-expired';
 }
 

@@ -85,12 +85,15 @@ export const membershipFeature: Feature<typeof settings> = {
       return new Map(steady.map(({ id, incarnation }) => [id, incarnation]));
     });
     let isSlowed = false;
+    const lostPeers = watchLostPeers({ clock, links, network, publish, scheduler }, () => isSlowed);
     await watchStalls(
       { clock, scheduler, publish, state },
-      (nowMs) => outageCounter.onStall(nowMs),
+      (nowMs) => {
+        outageCounter.onStall(nowMs);
+        lostPeers.onStall();
+      },
       () => isSlowed,
     );
-    const followPeers = watchLostPeers({ clock, links, publish }, () => isSlowed);
     // A sender publishes its counters of messages after each delivery.
     network.onRecord(notificationsKind, (node) => (node === self.id ? outageCounter.onDelivery() : undefined));
     network.onRecord(listeningPeersKind, (node) => (node === self.id ? outageCounter.onDelivery() : undefined));
@@ -140,7 +143,7 @@ export const membershipFeature: Feature<typeof settings> = {
       readings: () => sharedNameReadings(self, network.statuses()),
       onEvent: (event, now) => {
         if (event.type === 'slowdown-changed') isSlowed = event.factor > 1;
-        followPeers(event);
+        lostPeers.onEvent(event);
         const outages = outageCounter.onEvent(event, now);
         if (outages !== null) publish(outagesKind, outages, { isUrgent: true });
         if (event.type === 'dial-failed' || event.type === 'peer-down')
