@@ -80,7 +80,7 @@ export class Attempts {
   add(attempt: Attempt, now: Now): void {
     this.#failures.add(attempt, now, this.limits);
     if (attempt.hasFailed) return;
-    if (attempt.wasStalled === true) this.#durations.isUndecided = true;
+    if (attempt.wasStalled === true) this.#durations.addStalled();
     else this.#durations.add(attempt.durationMs, now, this.limits);
   }
 
@@ -193,6 +193,8 @@ const noticeableMs = 250;
 /** While the usual duration is unknown, an attempt is slow from this duration on. Healthy pages can take 3 or 4 s. */
 const defaultPlainlySlowMs = 5_000;
 const medianAttempts = 9;
+/** A measured duration also stands for up to this many stalled attempts before it, so that a starved place votes in time. */
+const maxStalledAttempts = 2;
 const minSlowMs = 180_000;
 /** The usual duration at most doubles or halves in these times, so that it does not follow a fault upwards. */
 const adaptation = { doublingMs: dayMs, halvingMs: 3 * hourMs } as const;
@@ -208,6 +210,7 @@ class Durations {
   #usualMs: number;
   #slow: Quality['slow'];
   #latest: number[] = [];
+  #stalledAttempts = 0;
   #previous: Now | null = null;
   #slowStart: Now | null = null;
   /** Until this time on the monotonic clock, the usual duration rests on the first attempts alone. */
@@ -222,6 +225,11 @@ class Durations {
     return { usualMs: Math.round(this.#usualMs), slow: this.#slow };
   }
 
+  addStalled(): void {
+    this.isUndecided = true;
+    this.#stalledAttempts = Math.min(maxStalledAttempts, this.#stalledAttempts + 1);
+  }
+
   add(durationMs: number | null, now: Now, limits: QualityLimits): void {
     const { slowMsFor = defaultSlowMsFor, slowForMs = minSlowMs } = limits;
     const elapsedMs = Math.min(hourMs, now.monotonicMs - (this.#previous ?? now).monotonicMs);
@@ -232,7 +240,9 @@ class Durations {
       if (this.#slow?.isConfirmed !== true) this.#endSlowness();
       return;
     }
-    this.#latest = [...this.#latest, durationMs].slice(-medianAttempts);
+    const durationsMs = Array<number>(1 + this.#stalledAttempts).fill(durationMs);
+    this.#stalledAttempts = 0;
+    this.#latest = [...this.#latest, ...durationsMs].slice(-medianAttempts);
     const typicalMs = Math.max(1, median(this.#latest));
     const hasMedian = this.#latest.length > medianAttempts / 2;
     const limitMs = this.#limitMs(limits);

@@ -5,6 +5,7 @@ import { type FinderView, type FindingDraft, withText } from '../../core/finder.
 import { togetherMs } from '../../core/began-together.js';
 import { type CommonFault, findCommonFault, type MachineFault } from '../../core/common-fault.js';
 import { watcherCount } from '../../records/kubernetes/agreement.js';
+import { isStarved } from '../../records/stalls.js';
 import { decideVerdict, reportDegradation, type Verdict } from '../../core/verdicts/verdict.js';
 import { allParts, leaseParts, type Part } from './details-record.js';
 import { hasFault, type Observation, observationsOf } from './observations.js';
@@ -24,6 +25,8 @@ interface Wording {
 }
 
 const upgradeMs = 15 * 60_000;
+/** A starved machine rarely completes a measurement, so a slow part waits this long for that machine's vote. */
+const starvedVoteMs = 4 * 60_000;
 const notReady = 'machine-not-ready';
 const dnsWorkloads = 'kube-system/coredns kube-system/kube-dns kube-system/node-local-dns';
 const proxyWorkloads = 'kube-system/kube-proxy kube-system/cilium';
@@ -93,7 +96,7 @@ export function clusterHealthFindings(view: FinderView): FindingDraft[] {
           ...quietIf({ 'partial-faults-only-shown': !isReleased && !isNotifying }),
           ...(mayBeUpgrade(part, finding, nowMs) && { severity: 'warning' as const }),
         })),
-        ...(isTrusted ? degradations(part, all, verdict) : []).map((finding) => ({
+        ...(isTrusted ? degradations(part, all, verdict, view) : []).map((finding) => ({
           ...finding,
           ...quietIf({ 'partial-faults-only-shown': !isNotifying }),
         })),
@@ -188,6 +191,7 @@ function degradations(
   part: Part,
   all: readonly Observation[],
   { state, affected, sinceMs }: Verdict<Observation>,
+  view: FinderView,
 ): FindingDraft[] {
   const lossy = all.filter(({ quality }) => quality.unreliable !== null);
   const kind = state === 'slow' ? 'slow' : 'unreliable';
@@ -196,17 +200,15 @@ function degradations(
   if (first === undefined || state === 'down') return [];
   const isConfirmed = state === kind || (state === 'partial' && affected.every((place) => place.state === 'up'));
   const { text, evidence } = reportDegradation(kind, places);
-  const where =
-    places.length === all.length && all.length > 1
-      ? 'all machines'
-      : places.length === 1
-        ? first.node.name
-        : `${places.length} of ${all.length} machines`;
+  const lacksVote =
+    kind === 'slow' && all.some(({ node, quality }) => quality.slow === null && isStarved(node.id, view));
+  const where = describePlaces(places, all.length, lacksVote);
   const phrase =
     kind === 'slow' ? `is slow for ${where}: ${text}` : `is unreliable on ${where}: ${text} of the attempts fail`;
   const startMs = isConfirmed
     ? (sinceMs ?? 0)
     : Math.min(...places.map(({ quality }) => quality.unreliable?.sinceMs ?? 0));
+  const awaitsVote = lacksVote && Date.parse(view.asOf.time) - startMs < starvedVoteMs;
   const finding = clusterFinding(part, phrase, startMs);
   return [
     {
@@ -216,9 +218,16 @@ function degradations(
       id: `cluster-${kind}:${part}:${first.scope}`,
       severity: 'warning',
       evidence: { ...finding.evidence, ...evidence },
-      suspicion: isConfirmed ? undefined : 'early',
+      suspicion: isConfirmed && !awaitsVote ? undefined : 'early',
     },
   ];
+}
+
+/** @param lacksVote true if a further machine may be affected */
+function describePlaces(places: readonly Observation[], total: number, lacksVote: boolean): string {
+  if (places.length === 1) return places[0]?.node.name ?? '';
+  if (places.length === total) return 'all machines';
+  return `${lacksVote ? 'at least ' : ''}${places.length} of ${total} machines`;
 }
 
 /**
