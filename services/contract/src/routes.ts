@@ -187,6 +187,8 @@ export type RouteHandlers = {
     readonly query: Readonly<Partial<Record<RouteNames<Id, 'query'>, string>>>;
     /** Present for a POST request over TLS. */
     readonly client?: ApiClient | undefined;
+    /** The key of the client's quota. Present for a request that asks other machines. */
+    readonly reader?: string | undefined;
     /** Present for a POST request that names its sender. */
     readonly person?: Person | undefined;
   }) => Answers[Id] | Promise<Answers[Id]>;

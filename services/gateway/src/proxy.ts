@@ -10,6 +10,7 @@ import {
   personHeader,
   problemMediaType,
 } from '@starling/contract';
+import { readerHeader, readerKeyOf } from '@starling/runtime/http';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Failover } from './failover.js';
 import { gatewayLimits } from './gateway-limits.js';
@@ -39,6 +40,7 @@ export function addProxy(
     const method = request.method === 'POST' ? 'POST' : 'GET';
     const person = method === 'POST' ? personOf(request) : undefined;
     const headers = {
+      [readerHeader]: readerKeyOf(request),
       ...(person && { [personHeader]: formatPerson(person) }),
       ...(healthCheckHeader in request.headers && { [healthCheckHeader]: 'true' }),
     };

@@ -1,7 +1,6 @@
 /**
  * Follows the questions of this node: collects their answers, asks silent members again, and ends them (PROTOCOL 7.10).
- * Beyond the quota, questions wait for their turn. So a script that asks one question after another slows down, and
- * starves no other reader.
+ * Beyond the quota, questions wait for their turn.
  */
 import type { NodeId } from '../format/bytes.js';
 import type { Input } from '../input.js';

@@ -11,7 +11,7 @@ import {
   seriesCsv,
   type SeriesResponse,
 } from '@starling/contract';
-import { addStreamRoute, type HttpApp } from '@starling/runtime/http';
+import { addStreamRoute, type HttpApp, readerKeyOf } from '@starling/runtime/http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { senderOf } from './client-identity.js';
 import { declinesDeprecated, type DeprecatedFields } from './deprecated-fields.js';
@@ -38,6 +38,8 @@ export function addRoutes(
     addRoute(app, operationId, route, async (request) => {
       const handler = audienceOf(request).handlers[operationId as keyof RouteHandlers] as Handler | undefined;
       if (route.method === 'POST') Object.assign(request, senderOf(request));
+      if (route === apiRoutes.getSeries || route === apiRoutes.listSeries)
+        Object.assign(request, { reader: readerKeyOf(request) });
       const body = await (handler ?? rejectUnserved)(request);
       return deprecated?.response({ operationId, query: request.query, headers: request.headers }, body) ?? body;
     });

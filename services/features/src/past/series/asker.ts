@@ -1,18 +1,30 @@
 /** Sends a question to machines through the gossip engine, and collects the payloads of their answers. */
-import type { EngineEvent, NodeId } from '@starling/gossip';
+import { type EngineEvent, equalBytes, type NodeId } from '@starling/gossip';
 import type { FeatureContext } from '../../core/feature.js';
 import { withDeadline } from '../../platform/scheduler.js';
 import type { OwnAnswers } from './own-answers.js';
 import { encodeQuestion, encodeRefusal, type SeriesQuestion } from './payloads.js';
+import { ReaderTurns } from './reader-turns.js';
 
 /** The payload of each machine that has answered in time. */
 export type Payloads = Map<NodeId, Uint8Array>;
 
-export interface AskerOptions extends Pick<FeatureContext, 'questions' | 'scheduler'> {
+export interface AskerOptions extends Pick<FeatureContext, 'clock' | 'questions' | 'scheduler'> {
   readonly self: NodeId;
   readonly ownAnswers: Pick<OwnAnswers, 'answer'>;
 }
 
+export interface AskOptions {
+  /** The time for the answers. A wait for the node's quota comes on top. */
+  readonly timeoutMs: number;
+  /** The time after which all machines count as silent, including all waits. */
+  readonly deadlineMs?: number;
+  /** The client whose quota the question uses. */
+  readonly reader?: string | undefined;
+}
+
+/** A question that has waited for its reader's turn still has this time for the answers. */
+const minTimeoutMs = 1_400;
 /** Equal questions within this time share their answers, as when several people look at one chart. */
 const shareMs = 5_000;
 const maxShared = 32;
@@ -21,32 +33,33 @@ export class Asker {
   readonly #options: AskerOptions;
   readonly #open = new Map<number, { readonly payloads: Payloads; readonly onEnded: (wasSent: boolean) => void }>();
   readonly #shared = new Map<string, Promise<Payloads>>();
+  readonly #turns = new ReaderTurns();
   #lastTicket = 0;
 
   constructor(options: AskerOptions) {
     this.#options = options;
   }
 
-  /**
-   * @param timeoutMs the time for the answers, which begins when the question has waited for its turn
-   * @param deadlineMs the time after which all machines count as silent, including the wait for the turn
-   */
   async ask(
     nodes: readonly NodeId[],
     question: SeriesQuestion,
-    timeoutMs: number,
-    deadlineMs?: number,
+    options: AskOptions,
   ): Promise<ReadonlyMap<NodeId, Uint8Array>> {
-    const payloads = this.#askOnce(nodes, question, timeoutMs);
+    const { deadlineMs } = options;
+    const payloads = this.#askOnce(nodes, question, options);
     if (deadlineMs === undefined) return payloads;
     return (await withDeadline(this.#options.scheduler, deadlineMs, payloads)) ?? new Map();
   }
 
-  #askOnce(nodes: readonly NodeId[], question: SeriesQuestion, timeoutMs: number): Promise<Payloads> {
+  #askOnce(nodes: readonly NodeId[], question: SeriesQuestion, options: AskOptions): Promise<Payloads> {
     const key = JSON.stringify([nodes, question]);
     const shared = this.#shared.get(key);
     if (shared !== undefined) return shared;
-    const payloads = this.#collect(nodes, encodeQuestion(question), timeoutMs);
+    const { reader } = options;
+    const isLocal = nodes.every((id) => id === this.#options.self);
+    const waitMs = reader === undefined || isLocal ? 0 : this.#turns.take(reader, this.#nowMs);
+    if (waitMs === null) return Promise.resolve(busyAnswersOf(nodes));
+    const payloads = this.#collectAfter(waitMs, nodes, encodeQuestion(question), options);
     if (this.#shared.size < maxShared) {
       this.#shared.set(key, payloads);
       this.#options.scheduler.after(shareMs, () => this.#shared.delete(key));
@@ -57,6 +70,26 @@ export class Asker {
   onEvent(event: EngineEvent): void {
     if (event.type === 'answer-received') this.#open.get(event.ticket)?.payloads.set(event.origin, event.payload);
     if (event.type === 'question-ended') this.#open.get(event.ticket)?.onEnded(event.wasSent);
+  }
+
+  get #nowMs(): number {
+    return this.#options.clock.now().monotonicMs;
+  }
+
+  async #collectAfter(
+    waitMs: number,
+    nodes: readonly NodeId[],
+    payload: Uint8Array,
+    { reader, timeoutMs }: AskOptions,
+  ): Promise<Payloads> {
+    const { self, scheduler } = this.#options;
+    if (waitMs > 0) await new Promise<void>((resolve) => scheduler.after(waitMs, resolve));
+    const payloads = await this.#collect(nodes, payload, Math.max(minTimeoutMs, timeoutMs - waitMs));
+    // Only this node's own answer counts, so that no other member can pause the readers.
+    const own = payloads.get(self);
+    if (reader !== undefined && own !== undefined && equalBytes(own, encodeRefusal('busy')))
+      this.#turns.backOff(reader, this.#nowMs);
+    return payloads;
   }
 
   async #collect(nodes: readonly NodeId[], payload: Uint8Array, timeoutMs: number): Promise<Payloads> {
@@ -83,10 +116,14 @@ export class Asker {
       const payloads: Payloads = new Map();
       const onEnded = (wasSent: boolean): void => {
         this.#open.delete(ticket);
-        resolve(wasSent ? payloads : new Map(nodes.map((id) => [id, encodeRefusal('busy')])));
+        resolve(wasSent ? payloads : busyAnswersOf(nodes));
       };
       this.#open.set(ticket, { payloads, onEnded });
       this.#options.questions.ask({ ticket, nodes, payload, timeoutMs });
     });
   }
+}
+
+function busyAnswersOf(nodes: readonly NodeId[]): Payloads {
+  return new Map(nodes.map((id) => [id, encodeRefusal('busy')]));
 }

@@ -9,7 +9,7 @@ import {
 import { limits, type NodeId, protocolCapabilities } from '@starling/gossip';
 import { forEachInSlices } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
-import type { Asker } from './asker.js';
+import type { Asker, AskOptions } from './asker.js';
 import { type Audience, audienceOf } from './audience.js';
 import { incompleteSpansOf, type Lack, lackOfSteps } from './incomplete.js';
 import { commonestUnit, hashOfName, largestFirst, LineTotals, restOf } from './lines.js';
@@ -48,18 +48,18 @@ export function seriesHandlers(options: HandlerOptions): Pick<RouteHandlers, 'li
   const audienceFor = (names: string | undefined): Audience =>
     audienceOf(network.statuses(), names, self, nodesWithout(protocolCapabilities.asks));
   return {
-    listSeries: async ({ query }) => {
+    listSeries: async ({ query, reader }) => {
       const audience = audienceFor(query.node);
       const question = readListQuery(query, audience.asked.length);
       const collected = collect(
         audience,
-        await asker.ask(audience.asked, question, timeoutsMs.first),
+        await asker.ask(audience.asked, question, { reader, timeoutMs: timeoutsMs.first }),
         decodeListAnswer,
       );
       const machines = machinesOf(audience, collected, new Set());
       return { asOf: network.asOf(), ...mergeListings([...collected.answers.values()]), machines };
     },
-    getSeries: async ({ query }) => chartOf(options, audienceFor(query.node), query),
+    getSeries: async ({ query, reader }) => chartOf(options, audienceFor(query.node), query, reader),
   };
 }
 
@@ -95,14 +95,19 @@ function machinesOf(
   return { answered: answers.size, unanswered, notAsked: notAsked + missing.length - unanswered.length };
 }
 
-async function chartOf(options: HandlerOptions, audience: Audience, query: ValuesQuery): Promise<SeriesResponse> {
+async function chartOf(
+  options: HandlerOptions,
+  audience: Audience,
+  query: ValuesQuery,
+  reader: string | undefined,
+): Promise<SeriesResponse> {
   const { clock, network, asker } = options;
   const { by = 'machine' } = query;
   const nowMs = clock.now().wallMs - (clock.errorMs?.() ?? 0);
   const { question, limit } = readValuesQuery(query, audience.asked.length, nowMs);
   const unable = audience.unable.filter(({ id }) => audience.goneSinceMs(id) > question.range.fromMs);
   const endsAtMs = clock.now().monotonicMs + timeoutsMs.both;
-  const payloads = await asker.ask(audience.asked, question, timeoutsMs.first);
+  const payloads = await asker.ask(audience.asked, question, { reader, timeoutMs: timeoutsMs.first });
   const collected = collect({ asked: audience.asked, unable }, payloads, (payload) =>
     decodeValuesAnswer(payload, question),
   );
@@ -132,8 +137,9 @@ async function chartOf(options: HandlerOptions, audience: Audience, query: Value
   const firstRanking = addUp();
   const chosen = firstRanking.slice(0, limit).map(({ name }) => name);
   const leftMs = Math.max(0, endsAtMs - clock.now().monotonicMs);
+  const secondRound = { reader, timeoutMs: timeoutsMs.second, deadlineMs: leftMs };
   // A line of one series has all its values from one machine, so no part of it can hide elsewhere.
-  const second = await askForHiddenLines(asker, answers, question, by === eachSeries ? [] : chosen, leftMs);
+  const second = await askForHiddenLines(asker, answers, question, by === eachSeries ? [] : chosen, secondRound);
   for (const [id, answer] of second.answers) answers.set(id, answer);
   // The first answer of a machine that does not answer again has the right total, but may count a line in the rest.
   for (const { id } of second.missing) markIncomplete(collected, id, 'partial');
@@ -202,13 +208,13 @@ async function askForHiddenLines(
   answers: ReadonlyMap<NodeId, ValuesAnswer>,
   question: ValuesQuestion,
   chosen: readonly string[],
-  leftMs: number,
+  options: AskOptions,
 ): Promise<Collected<ValuesAnswer>> {
   const mayHideLine = ({ lines, rest }: ValuesAnswer): boolean =>
     rest !== null && chosen.some((name) => !lines.some((line) => line.name === name));
   const asked = [...answers].flatMap(([id, answer]) => (mayHideLine(answer) ? id : []));
   if (asked.length === 0 || question.grouping.type === 'none') return { answers: new Map(), missing: [] };
-  const payloads = await asker.ask(asked, { ...question, chosen: chosen.map(hashOfName) }, timeoutsMs.second, leftMs);
+  const payloads = await asker.ask(asked, { ...question, chosen: chosen.map(hashOfName) }, options);
   return collect({ asked, unable: [] }, payloads, (payload) => decodeValuesAnswer(payload, question));
 }
 
