@@ -144,7 +144,7 @@ export class Notifier {
   /** Call this method every few seconds, so that the notifier learns of a stall or a suspend soon after its end. */
   onTick(): void {
     const stallMs = this.#takeStallMs();
-    this.#wakeUp.onRunning(this.#options.clock.now(), stallMs);
+    this.#wakeUp.onRunning(this.#options.clock.now(), stallMs, this.#options.scheduler.lostTime.isStarved());
     for (const turns of this.#allTurns) turns.onStalled(stallMs, this.#nowMs);
   }
 

@@ -40,13 +40,14 @@ export class WakeUp {
    * Takes the longest stall since the previous call. A jump of the wall clock counts as a pause too, since the monotonic
    * clock stops in a paused virtual machine, which therefore measures no stall.
    */
-  onRunning(now: Now, stallMs: number): void {
+  onRunning(now: Now, stallMs: number, keepsStalling: boolean): void {
     const { monotonicMs, wallMs } = now;
     const clockJumpMs = wallMs - this.#lastRun.wallMs - (monotonicMs - this.#lastRun.monotonicMs);
     const pauseMs = Math.max(stallMs, clockJumpMs);
     this.#lastRun = now;
     if (pauseMs < wakeUpLimits.minPauseMs) return;
-    const isStarved = pauseMs < wakeUpLimits.maxWaitMs && monotonicMs - this.#pausedAtMs < wakeUpLimits.starvedMs;
+    const isRepeated = keepsStalling || monotonicMs - this.#pausedAtMs < wakeUpLimits.starvedMs;
+    const isStarved = pauseMs < wakeUpLimits.maxWaitMs && isRepeated;
     this.#pausedAtMs = monotonicMs;
     this.#waiting = isStarved ? null : { wokeAtMs: monotonicMs, untilMs: monotonicMs + wakeUpLimits.maxWaitMs };
   }
