@@ -101,9 +101,9 @@ export class MadeUpNode {
     const pool = pools[(row + index) % pools.length] as string;
     this.#options = options;
     this.#clusterTag = clusterTagOf(cluster);
-    // As a JWK, because reading DER takes ten times as long. Node.js computes `x`, the public key, from `d`.
-    const d = createHash('sha256').update(`${seed} ${index}`).digest('base64url');
-    this.#key = createPrivateKey({ format: 'jwk', key: { kty: 'OKP', crv: 'Ed25519', d, x: '' } });
+    const secret = createHash('sha256').update(`${seed} ${index}`).digest();
+    const pkcs8Prefix = Buffer.from('302e020100300506032b657004220420', 'hex');
+    this.#key = createPrivateKey({ format: 'der', type: 'pkcs8', key: Buffer.concat([pkcs8Prefix, secret]) });
     this.id = Buffer.from(this.#key.export({ format: 'jwk' }).x ?? '', 'base64url').toString('hex');
     this.name = identity?.name ?? `${pool}-${zone}-${String(Math.floor(row / pools.length) + 1).padStart(2, '0')}`;
     this.version = identity !== undefined || row % 5 === 0 ? newVersion : '0.1.0';
