@@ -116,7 +116,7 @@ async function measureIdleCost(place, setting, { quick, minutes, program }) {
     from: `${ours.quiet[field].toPrecision(3)} against ${theirs.quiet[field].toPrecision(3)}; ${ours.storedSeries} series`,
   });
   return [
-    figure('CPU', 'cpuPercent', 'x', 1.1),
+    figure('CPU', 'cpuPercent', 'x', 1),
     figure('memory', 'residentMiB', 'MiB more', 5),
     ...(canCountBytes() ? [figure('bytes', 'bytesPerSecond', 'x', 1)] : []),
   ];
