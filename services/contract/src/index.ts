@@ -45,6 +45,7 @@ export type * from './types.js';
 export { selectMetrics } from './metric-selection.js';
 export * from './person.js';
 export { csvCell, csvMediaType } from './csv.js';
+export * from './label-tag.js';
 export * from './metric-combination.js';
 export * from './series-text.js';
 export * from './gap-steps.js';

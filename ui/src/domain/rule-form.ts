@@ -12,6 +12,7 @@ import {
   type RuleSetting,
   type SeriesMetricInfo,
   splitMetricId,
+  withoutTag,
 } from '@starling/contract';
 
 /** The unit of a field for a threshold. The typed number times `factor` is the threshold. */
@@ -77,7 +78,11 @@ export function proposeThreshold(
 export function whereOf({ metric, filter = '' }: AlertQuestion): Record<string, string[]> {
   const conditions = [splitMetricId(metric).filter, filter].map(readFilter);
   return patternsOf(
-    conditions.flatMap((read) => (read.ok ? read.value : [])).filter(({ label }) => label !== replicaNumberLabel),
+    conditions
+      .flatMap((read) => (read.ok ? read.value : []))
+      .filter(({ label }) => label !== replicaNumberLabel)
+      // With the tag of a masked label, the rule would watch only one machine.
+      .map((condition) => ({ ...condition, value: withoutTag(condition.value) })),
   );
 }
 

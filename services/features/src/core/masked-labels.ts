@@ -4,6 +4,7 @@
  * never share a line of a chart, and no member can find a label by trying all addresses.
  */
 import { createHmac } from 'node:crypto';
+import { labelTagLength } from '@starling/contract';
 
 /**
  * The labels of a series hold under this key what the application wrote, without IP addresses. Only the node's own rules
@@ -14,16 +15,8 @@ export const writtenLabels: unique symbol = Symbol('written labels');
 type Labels = Readonly<Record<string, string>>;
 export type MaskedLabels = Labels & { readonly [writtenLabels]?: Labels };
 
-const tagLength = 8;
-const tag = new RegExp(` \\([\\da-f]{${tagLength}}\\)$`);
-const mask = /ADDRESS|\*\*\*/;
-
 export function withTag(masked: string, written: string, secret: Uint8Array): string {
-  return `${masked} (${createHmac('sha256', secret).update(written).digest('hex').slice(0, tagLength)})`;
-}
-
-export function withoutTag(value: string): string {
-  return mask.test(value) ? value.replace(tag, '') : value;
+  return `${masked} (${createHmac('sha256', secret).update(written).digest('hex').slice(0, labelTagLength)})`;
 }
 
 /** Returns undefined if no label is masked, or if the labels come from a stored file. */

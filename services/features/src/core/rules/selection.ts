@@ -1,6 +1,8 @@
 /** Selects the series that a rule evaluates. */
+import { withoutTag } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
-import { withoutTag, writtenLabelsOf } from '../masked-labels.js';
+import { quoteLabel } from '../../platform/foreign-text/labels.js';
+import { writtenLabelsOf } from '../masked-labels.js';
 import { selectingValuesOf } from '../series.js';
 import type { AttributeFilter, Rule } from './rules.js';
 
@@ -31,16 +33,23 @@ export function findUnusedPatterns(filter: AttributeFilter, series: readonly Met
 /**
  * Returns true if the attributes match the filter. A missing attribute matches only an empty pattern, so that a
  * mistyped attribute name with `*` does not exclude every series.
- * @param fitsUnknown the result for a masked label of a stored series, whose text is unknown until the application answers
+ * @param fitsUnknown the result for a pattern that may be the text behind the masked label of a stored series
  */
 export function fits(filter: AttributeFilter, attributes: Attributes, fitsUnknown: boolean = true): boolean {
   return Object.entries(filter).every(([key, patterns]) => {
     const published = attributeOf(attributes, key);
     if (published === undefined) return patterns.includes('');
     if (patterns.includes(published)) return true;
-    const written = writtenLabelsOf(attributes);
-    if (written === undefined && withoutTag(published) !== published) return fitsUnknown;
-    const value = (written && attributeOf(written, key)) ?? published;
+    const value = withoutTag(published);
+    if (value !== published) {
+      // Only a whole text matches behind a mask. With wildcards, a policy could read a password letter by letter.
+      const written = writtenLabelsOf(attributes);
+      const isWritten = (pattern: string): boolean =>
+        written === undefined
+          ? fitsUnknown && quoteLabel(key, pattern) === value
+          : attributeOf(written, key) === pattern;
+      if (patterns.some(isWritten)) return true;
+    }
     // Accept a trailing slash in a mount point: shell completion adds the slash, but the kernel omits it.
     const isFolder = key.endsWith('mountpoint');
     return patterns.some(

@@ -1,6 +1,5 @@
 /** Selects series by their labels, as in `service=shop/*,state="a,b"`. The braces of a metric's id have the same form. */
-import type { LabelCondition } from '@starling/contract';
-import { withoutTag } from '../../core/masked-labels.js';
+import { type LabelCondition, withoutTag } from '@starling/contract';
 import { selectingValuesOf } from '../../core/series.js';
 
 export { type LabelCondition, readFilter, splitMetricId } from '@starling/contract';

@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { metricId } from '@starling/gossip';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { ConditionMonitor } from '../../../core/rules/condition-monitor.js';
+import { findUnusedPatterns } from '../../../core/rules/selection.js';
 import { readPage } from '../../../platform/probes/read-page.js';
 import { VirtualTime } from '../../../platform/virtual-time.fixture.js';
 import { selectSeries } from '../selection.js';
@@ -295,7 +296,7 @@ it('labels that are masked keep their series apart', async () => {
   expect(Object.keys({ ...before, ...values() })).toHaveLength(6);
 });
 
-it.each([{ where: { token: ['BTC'] } }, { where: { token: ['B*'] } }, { except: { token: ['ETH'] } }])(
+it.each([{ where: { token: ['BTC'] } }, { except: { token: ['ETH'] } }])(
   'a rule with %j selects a masked label, and keeps its alert across the upgrade and a restart',
   async (filter) => {
     const rules = { high: { metric: 'price', above: 5, text: '{metric} is high', ...filter } };
@@ -317,6 +318,15 @@ it.each([{ where: { token: ['BTC'] } }, { where: { token: ['B*'] } }, { except: 
     }
   },
 );
+
+it('a wildcard cannot read a masked text, and a mistyped pattern matches no stored series', async () => {
+  pages = { a: 'up{url="pg://shop:hunter2@db"} 1\n' };
+  await rounds([target('a')]);
+  const metrics = applications.readings().map(({ metric }) => metric);
+  const url = ['pg://shop:hunter2@db', 'pg://*@db', 'pg://shop:h*', 'pq://*'];
+  for (const series of [metrics, JSON.parse(JSON.stringify(metrics))])
+    expect(findUnusedPatterns({ url }, series)).toEqual(['url=pg://shop:h*', 'url=pq://*']);
+});
 
 it('an untyped series that keeps rising also gets a rate', async () => {
   for (let round = 0; round < 7; round++) {
