@@ -88,10 +88,13 @@ async function restoreHostEnds(
   showsNames: boolean,
 ): Promise<HostEnds> {
   const saved = await context.state(dependenciesFile);
-  const { edges = [], closedPorts = [] } = saved.loaded ?? {};
+  const { edges = [], closedPorts = [], hungPorts = [] } = saved.loaded ?? {};
   const ends = new HostEnds(context, edges, context.settings.probes ? context.probes : null);
   const shown = closedPorts.map(({ port, owner }) => ({ port, owner: showsNames ? owner : '' }));
-  ends.ports.restore(shown, context.clock.now().monotonicMs);
-  saved.track(() => ({ edges: ends.edges.save(), closedPorts: ends.ports.closed }), saveIntervalMs);
+  ends.ports.restore(shown, context.clock.now().monotonicMs, hungPorts);
+  saved.track(() => {
+    const { closed, hung } = ends.ports;
+    return { edges: ends.edges.save(), closedPorts: closed, ...(hung.length > 0 && { hungPorts: hung }) };
+  }, saveIntervalMs);
   return ends;
 }

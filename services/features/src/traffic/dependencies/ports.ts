@@ -99,6 +99,8 @@ export type ClosedPort = Pick<ServedPort, 'port' | 'owner'>;
 
 export class PortJudge {
   readonly #ports = new Map<number, Port>();
+  /** The ports that hung before this node restarted, until a scan has found them. */
+  #hungBefore = new Set<number>();
 
   /** The ports that have stopped listening. No scan can find them, so the node saves them. */
   get closed(): ClosedPort[] {
@@ -107,7 +109,15 @@ export class PortJudge {
     );
   }
 
-  restore(closed: readonly ClosedPort[], nowMs: number): void {
+  /** The ports that hang or are untested. The node saves them, because a hung port without clients looks healthy. */
+  get hung(): number[] {
+    return [...this.#ports].flatMap(([number, port]) =>
+      port.isUntested || silentSinceMsOf(port) !== null ? number : [],
+    );
+  }
+
+  restore(closed: readonly ClosedPort[], nowMs: number, hung: readonly number[] = []): void {
+    this.#hungBefore = new Set(hung);
     for (const { port, owner } of closed) {
       const listener = {
         port,
@@ -173,6 +183,7 @@ export class PortJudge {
     nowMs: number,
     hasUntracedClients = false,
   ): void {
+    for (const [number, port] of this.#ports) if (this.#hungBefore.delete(number)) port.isUntested = true;
     const active = incoming.filter(({ clientPorts, traces }) => clientPorts.size + traces > 0);
     const used = new Set(active.map(({ port }) => port));
     const connected = new Set(active.flatMap(({ port, clientPorts }) => (clientPorts.size > 0 ? port : [])));

@@ -25,13 +25,17 @@ function edgesSchema(address: Schema): Schema {
 export const dependenciesFile: StateDeclaration<{
   readonly edges: readonly SavedEdge[];
   readonly closedPorts?: readonly ClosedPort[];
+  readonly hungPorts?: readonly number[];
 }> = {
   name: 'dependencies.json',
   maxBytes: 524_288,
   content: 'servers that this machine uses',
   schema: stored.object(
     { edges: edgesSchema({ type: 'string', pattern: '^[0-9a-f.:]+$' }) },
-    { closedPorts: stored.list(stored.object({ port: stored.integer, owner: stored.text })) },
+    {
+      closedPorts: stored.list(stored.object({ port: stored.integer, owner: stored.text })),
+      hungPorts: stored.list(stored.integer),
+    },
   ),
 };
 
