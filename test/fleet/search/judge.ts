@@ -374,7 +374,9 @@ function falseRecoveries(statements: readonly Statement[], episodes: readonly Ep
         run.deeds.some((deed) => contradicts(deed) && deed.defects.includes(id) && lasts(deed))
       );
     };
-    return line.startsWith('Resolved') && subject.ids.every(isBroken) ? `"${line}" came while the fault lasted` : [];
+    return /^(?:Resolved|Began and ended)/.test(line) && subject.ids.every(isBroken)
+      ? `"${line}" came while the fault lasted`
+      : [];
   });
 }
 

@@ -19,9 +19,11 @@ interface Remembered {
 export class VerdictMemory {
   #checks: ReadonlyMap<string, Remembered> = new Map();
   #nowMs = 0;
+  #firstUpdateMs: number | undefined;
 
   update(verdicts: readonly CheckVerdict[], monotonicMs: number): void {
     this.#nowMs = monotonicMs;
+    this.#firstUpdateMs ??= monotonicMs;
     this.#checks = new Map(verdicts.map((verdict) => [verdict.check.name, this.#remember(verdict)]));
   }
 
@@ -64,12 +66,19 @@ export class VerdictMemory {
     const state = this.isUnproven(verdict) ? 'unknown' : verdict.state;
     const before = this.#checks.get(check.name);
     const phase = state === 'unknown' ? state : isDisputed ? 'disputed' : 'decided';
-    const hadFault = before?.wasFaulty ?? hasFailedRecently(places);
+    const hadFault = this.#hadFault(before, places);
     const wasFaulty = state === 'unknown' ? hadFault : state !== 'up' && state !== 'partial';
     const unreliableAtMs = state === 'unreliable' ? this.#nowMs : (before?.unreliableAtMs ?? Number.NEGATIVE_INFINITY);
     const sinceMs = before?.phase === phase ? before.sinceMs : this.#nowMs;
     const outage = state === 'unknown' ? before?.outage : this.#outageOf(verdict);
     return { phase, wasFaulty, unreliableAtMs, sinceMs, outage };
+  }
+
+  /** The first verdict of a restarted node can rest on the old pass of a dead prober, so that verdict clears no fault. */
+  #hadFault(before: Remembered | undefined, places: CheckVerdict['places']): boolean | undefined {
+    const isStarting = this.#nowMs - (this.#firstUpdateMs ?? this.#nowMs) < firstVotesMs;
+    if (before?.wasFaulty === undefined || (isStarting && !before.wasFaulty)) return hasFailedRecently(places);
+    return before.wasFaulty;
   }
 
   #outageOf({ state, places }: CheckVerdict): Remembered['outage'] {
