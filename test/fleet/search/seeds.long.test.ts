@@ -80,3 +80,18 @@ it('the crash of a promoted replica is not blamed on its long-dead primary', asy
   const texts = await expectRightAnswers({ ...scenarioOf(830_016), circumstance: 'twice' });
   expect(texts.at(-1)).toMatch(/^Critical: .*replica on host-2 was killed/);
 });
+
+it.each([
+  ['calls no hung port without clients resolved', scenarioOf(910_020)],
+  ['names no check as at risk that has outlived the fault', scenarioOf(910_036)],
+  ['blames no optional service that the site has outlived', clusterScenarioOf(911_006)],
+])('a restarted node %s', async (_, scenario) => {
+  expect(await expectRightAnswers({ ...scenario, circumstance: 'restarted' })).not.toEqual([]);
+});
+
+it('a restarted node takes the old pass of a dead prober for no recovery', async () => {
+  const { messages } = await play({ ...scenarioOf(910_009), circumstance: 'restarted' });
+  const chat = messages.map(({ text }) => text).join('\n');
+  expect(chat).toContain('Critical: shop is down');
+  expect(chat).not.toContain('Began and ended');
+});

@@ -8,10 +8,12 @@ import { doubtOf, doubts, letsRequestsThrough, type Link } from './evidence.js';
 import { type Fault, type GroupingContext, isFullDisk, isSuspicion } from './fault.js';
 import type { Graph } from './graph.js';
 import { spreadFaults } from './spread.js';
-import { anyDiskOf, parseSubject } from './subject.js';
+import { anyDiskOf, parseSubject, type SubjectId } from './subject.js';
 
 /** After these times, the checks above a fault have been probed, so that a check without a finding is safe. */
 const riskTimes = { withoutVictimMs: 45_000, withVictimMs: 120_000 } as const;
+/** A check fails within its interval of a minute and one repeated probe, whereas a workload needs longer to show its harm. */
+const probedWithinMs = 75_000;
 const maxNames = 8;
 
 const assumedMachineIsNoRisk: Exception<Link> = {
@@ -44,11 +46,14 @@ export function checksAtRisk(
   const checks = context.graph.watchedSubjects().filter((check) => !failed.has(check));
   // A check that is at risk has not been probed since the fault, so the checks that need that check are at risk too.
   const linksAt = spreadFaults(faults, checks, context, new Set(checks));
+  const hasOutlived = (check: SubjectId, { startMs }: Fault): boolean =>
+    nowMs - startMs > probedWithinMs && parseSubject(check).type === 'check';
   for (const check of checks.sort()) {
     const reaching = (linksAt.get(check) ?? []).filter((link) => predictsOutage(link, context.exceptions));
     for (const cause of new Set(reaching.map((link) => causes.get(link.cause)?.cause ?? link.cause))) {
       const known = names.get(cause);
-      if (known !== undefined && known.length < maxNames) known.push(parseSubject(check).name);
+      if (known !== undefined && known.length < maxNames && !hasOutlived(check, cause))
+        known.push(parseSubject(check).name);
     }
   }
   return names;

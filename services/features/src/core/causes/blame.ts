@@ -10,7 +10,7 @@ import type { KindOf } from '../finding-kind.js';
 import { allExceptions, type Exception, type ExceptionSwitch, holds } from '../exceptions.js';
 import { compareLeads, explanationsFromBeside } from './beside.js';
 import { faultsWithLateEvidence } from './broad-faults.js';
-import { type Blame, harmDeadlineOf, hasKilled } from './evidence.js';
+import { type Blame, datingLagOf, harmDeadlineOf, hasKilled } from './evidence.js';
 import { type Fault, faultsOf, type GroupingContext, isPlanned, isSuspicion, noHistory } from './fault.js';
 import type { Graph } from './graph.js';
 import { type Candidate, type Objection, objectionTo } from './objections.js';
@@ -90,16 +90,20 @@ export function findCauses(faults: readonly Fault[], context: GroupingContext): 
       return holds(clearedCauseStaysCleared, { cause, areItsCausesCleared }, exceptions);
     };
     // An old fault can harm late, as behind a cache, but a fault that began together with the harm is the likelier cause.
-    const workedAtMs = context.graph.workedAtMs(victim.subject.id) ?? 0;
-    const isOld = ({ cause }: Blame): boolean => workedAtMs > harmDeadlineOf(cause, context);
+    const workedAtMs =
+      victim.facts.workedAtMs ?? context.graph.workedAtMs(victim.subject.id) ?? victim.startMs - datingLagOf(victim);
+    const isOutlived = ({ cause }: Blame): boolean => workedAtMs > harmDeadlineOf(cause, context);
+    const isOld = (blamed: Blame): boolean =>
+      isOutlived(blamed) ||
+      (blamed.cause.subject.type === 'path' && leastDoubtful(explanations.get(blamed.cause) ?? []).some(isOutlived));
     const [best] = explaining
       .filter((explanation) => !showsClearedCause(explanation))
       .sort(
         (a, b) =>
           a.doubt - b.doubt ||
           Number(isPreferred(b, a)) - Number(isPreferred(a, b)) ||
-          Number(isPlannedElsewhere(a)) - Number(isPlannedElsewhere(b)) ||
           Number(isOld(a)) - Number(isOld(b)) ||
+          Number(isPlannedElsewhere(a)) - Number(isPlannedElsewhere(b)) ||
           (order.get(a.cause) ?? 0) - (order.get(b.cause) ?? 0),
       );
     if (best !== undefined) parents.set(victim, best);
