@@ -160,3 +160,10 @@ it('long polls open no alarm in the following night, but slow answers in place o
   expect(run(60, { requests: 65, timed: 65, slow: 60 }).alarm).toBeNull();
   expect(run(6, { requests: 150, timed: 150, slow: 150 }).alarm?.sign).toBe('slow');
 });
+
+it.each([
+  [10, false],
+  [15, true],
+])('if %i in 100 requests fail from the start, an alarm opens: %s', (failed, hasAlarm) => {
+  expect(learnedSite({ requests: 100, failed }).run(1).alarm !== null).toBe(hasAlarm);
+});

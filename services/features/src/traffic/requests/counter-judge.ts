@@ -43,10 +43,10 @@ type CountedStep = Pick<JudgedStep, 'counts' | 'seconds'>;
 /** The lowest usual shares. An alarm then begins at about 1 %, 7 % and 28 %. */
 const floors: Readonly<Record<Sign, number>> = { failed: 0.0025, left: 0.02, slow: 0.1 };
 /**
- * The shares that count as usual while a counter has no past. An alarm then begins at about 9 % and 28 %. No share of slow answers is
+ * The shares that count as usual while a counter has no past. An alarm then begins at about 12 % and 28 %. No share of slow answers is
  * plainly bad, because a site may serve only downloads.
  */
-const assumedShares: Readonly<Record<Sign, number>> = { failed: 0.025, left: 0.1, slow: 1 };
+const assumedShares: Readonly<Record<Sign, number>> = { failed: 0.035, left: 0.1, slow: 1 };
 const learning = { steps: 6, requests: 100 } as const;
 /** A provisional share is replaced if it predicts `minExpected` bad answers in the window, and under `share` of them come. */
 const relearning = { minExpected: 20, share: 0.25 } as const;
