@@ -11,7 +11,7 @@ import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { isConclusive, isFailure } from '../../platform/probes/outcomes.js';
 import { type Attempts, raisedIntervalMs } from '../../core/verdicts/attempts.js';
 import type { ProbeFailure, Vote } from './record.js';
-import { mayEndPartly, Recovery } from './recovery.js';
+import { mayEndPartly, Recovery, relapseMs } from './recovery.js';
 
 /** The shortest delay between two probes. */
 export const minDelayMs = 100;
@@ -59,8 +59,8 @@ export class Pace {
     this.#mayRaiseRate = mayRaiseRate;
   }
 
-  get isRecovering(): boolean {
-    return this.#recovery !== undefined;
+  limitsOf({ limits }: Pick<ServiceCheck, 'limits'>): ServiceCheck['limits'] {
+    return this.#recovery === undefined ? limits : { ...limits, unreliableForMs: relapseMs };
   }
 
   /** Returns false for a failure that the raised rate may have provoked. Call this method with each result. */
@@ -127,7 +127,7 @@ export class Pace {
       const remainingMs = this.#doubted.atMs + rateLimitWindowMs - now.monotonicMs;
       return remainingMs < regularDelayMs + check.intervalMs ? Math.max(remainingMs, regularDelayMs) : regularDelayMs;
     }
-    if (outcome === 'passed' && this.isRecovering) return this.#hasten('extra', check, minDelayMs);
+    if (outcome === 'passed' && this.#recovery !== undefined) return this.#hasten('extra', check, minDelayMs);
     const { failingSinceMs, isDown } = attempts;
     if (failingSinceMs !== null && !isDown)
       return this.#hasten('confirmation', check, Math.min(check.intervalMs, raisedIntervalMs));

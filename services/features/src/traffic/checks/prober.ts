@@ -10,7 +10,6 @@ import type { OwnDelay, ServiceTimeOf } from '../../core/verdicts/own-delay.js';
 import { goodQuality, hasLevelChanged, type Quality } from '../../core/verdicts/quality.js';
 import { minDelayMs, Pace, shortestIntervalMsOf, type Suspicion, unansweredMsOf } from './pace.js';
 import type { CheckQuality, ErrorPage, LastPass, ProbeFailure, Vote, Votes } from './record.js';
-import { relapseMs } from './recovery.js';
 import { emptyStrip, markStrip, shiftStrip } from '../../platform/probes/strip.js';
 
 /** A check result from the time before this node began to run the check. `atMs` is when the result was published. */
@@ -256,7 +255,7 @@ export class Prober {
       failuresForDown: isResolverFailure(outcome) && check.target.protocol !== 'dns' ? 3 : 2,
       dueAttempts: pace.probesSinceFailure(check, start),
     };
-    attempts.limits = pace.isRecovering ? { ...check.limits, unreliableForMs: relapseMs } : check.limits;
+    attempts.limits = pace.limitsOf(check);
     if (isConclusive(outcome)) attempts.add(attempt, start);
     const isUnproven = pace.doubtsRecovery(check, attempts, task.vote, result, start);
     scheduleNext();
