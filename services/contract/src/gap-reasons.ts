@@ -419,6 +419,7 @@ export function countGaps({ gaps, omitted }: Pick<CoverageResponse, 'gaps' | 'om
   return gaps.filter(({ state }) => state !== 'accepted').length + omitted;
 }
 
-export function describeGapCount(count: number): string {
+export function describeGapCount(count: number, isStarting = false): string {
+  if (count === 0 && isStarting) return 'No gap so far, but a node has just started and is still looking';
   return count === 0 ? 'Everything is watched' : `${formatCount(count)} ${count === 1 ? 'gap' : 'gaps'}`;
 }

@@ -32,7 +32,7 @@ const shown = computed(() =>
 <template>
   <section v-if="answer" class="panel" aria-labelledby="gaps-title" data-testid="gaps">
     <header class="panel-head">
-      <h2 id="gaps-title">{{ count === 0 ? describeGapCount(0) : 'Not watched' }}</h2>
+      <h2 id="gaps-title">{{ count === 0 ? describeGapCount(0, answer.isStarting) : 'Not watched' }}</h2>
       <span class="panel-actions">
         <button v-if="count > 0" type="button" :aria-expanded="showsGaps" @click="showsGaps = !showsGaps">
           {{ describeGapCount(count) }}

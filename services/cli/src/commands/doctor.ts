@@ -68,7 +68,7 @@ function formatCoverage(coverage: CoverageResponse, place: PolicyPlace, showsAll
   const lines = [
     `Watched: ${watched.join(', ')}`,
     `Messages: ${messages.text}`,
-    `${describeGapCount(countGaps(coverage))}.${hint}`,
+    `${describeGapCount(countGaps(coverage), coverage.isStarting)}.${hint}`,
     ...sections,
     ...(omitted === 0 ? [] : [`  ... and ${omitted} more`]),
     ...linesOfAdvice(coverage, place, showsAll),

@@ -46,6 +46,10 @@ export const getCoverage = {
       }),
       gaps: { type: 'array', items: gap, description: 'Up to 200 gaps: failing, then open, then accepted' },
       omitted: { type: 'integer', description: 'The number of further gaps' },
+      isStarting: {
+        type: 'boolean',
+        description: 'True while a node has just started, and may still find sites and gaps. Since release 0.8.0',
+      },
       uncheckedSites: {
         type: 'array',
         items: proposedCheck,
@@ -53,7 +57,7 @@ export const getCoverage = {
           'Advice, and no gaps: a proposed check for each declared public name that has none. Since release 0.8.0',
       },
     },
-    ['uncheckedSites'],
+    ['isStarting', 'uncheckedSites'],
   ),
 } as const satisfies ApiRoute;
 

@@ -27,6 +27,9 @@ export interface BlindSpot {
 /** The blind spots of the scan for changed files, which the report of an incident repeats. */
 export const scanBlindSpots = { partial: 'changes of some files', whole: 'changes of files' } as const;
 
+/** The blind spot of a node that sends no probes. */
+export const unprobedSubject = 'sites and DNS resolvers';
+
 /** The subjects of the blind spots that stand for the main collectors, by the name of the collector. */
 export const coreSubjects = { cpu: 'CPU', memory: 'memory', filesystem: 'disks' } as const;
 

@@ -6,12 +6,13 @@ import {
   formatRoundSpan,
   type GapInfo,
   listOf,
+  type NodeStatus,
   printable,
   type RouteHandlers,
   type ScopeResponse,
 } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { coreSubjects } from '../../core/blind-spots.js';
+import { blindSpotsKind, coreSubjects, unprobedSubject } from '../../core/blind-spots.js';
 import type { FeatureContext } from '../../core/feature.js';
 import { currentViewOf, type FinderView } from '../../core/finder.js';
 import { containerStatesKind } from '../../records/container-states.js';
@@ -19,6 +20,7 @@ import { agreedEntrances } from '../../records/entrances/agreed.js';
 import { notificationsKind, receiversKind } from '../../records/notification-records.js';
 import { receiptsKind } from '../../records/receipts.js';
 import { countersBySite } from '../../records/request-counts.js';
+import { restartsKind } from '../../records/restarts-record.js';
 import { describeGaps, type Gap, gapOf } from './gap.js';
 import { SiteChecks } from './site-checks.js';
 import {
@@ -51,6 +53,8 @@ export interface CoverageSources extends Pick<FeatureContext, 'network' | 'polic
 
 const maxListedGaps = 200;
 const maxGapsInLine = 12;
+/** Within this time, a node has found its sites, and has seen whether their routers count its probes. */
+const firstLookMs = 180_000;
 
 /** The coverage at one moment. Nothing is kept, so a node that nobody asks computes nothing. */
 export class Coverage {
@@ -94,6 +98,7 @@ export class Coverage {
       messages: this.#messages(this.#sources.findings()),
       gaps: gaps.slice(0, maxListedGaps),
       omitted: this.#sites.omitted + Math.max(0, gaps.length - maxListedGaps),
+      isStarting: this.#view.nodes.some((node) => this.#isStarting(node)),
       uncheckedSites: this.#siteChecks.advice.filter(({ name }) => !gaps.some(({ check }) => check?.name === name)),
     };
   }
@@ -117,6 +122,13 @@ export class Coverage {
     const notice = senders === 0 ? ' No machine sends notifications.' : '';
     const text = `Watched: ${this.#watched().join(', ')}. Not watched: ${unwatched.join(', ')}.${notice}`;
     return { asOf, ports, mounts, checks, senders, text };
+  }
+
+  #isStarting({ id, state, stateSinceSeconds }: NodeStatus): boolean {
+    const { record, ageMs } = this.#view;
+    if (state !== 'alive' || record(blindSpotsKind, id)?.some(({ what }) => what === unprobedSubject)) return false;
+    const startAgesMs = (record(restartsKind, id) ?? []).map(({ atMs }) => ageMs(id, atMs));
+    return Math.min(1_000 * stateSinceSeconds, ...startAgesMs) < firstLookMs;
   }
 
   get #expected(): Expected {

@@ -62,7 +62,7 @@ import {
   withTimeline,
 } from './report.js';
 import { entrancesFile } from '../entrances/saved-entrances.js';
-import { noteBlindSpot } from '../../core/blind-spots.js';
+import { noteBlindSpot, unprobedSubject } from '../../core/blind-spots.js';
 import { reportUnwatched } from '../entrances/unwatched-report.js';
 import { votesFile } from './saved-votes.js';
 import { maxSecretsBytes, Secrets } from './secrets.js';
@@ -106,7 +106,7 @@ const hostFindings = derived((view: FinderView) => [...blockedSiteFindings(view)
 function noteSwitchedOff(context: Context): void {
   const { probes, checks } = context.settings;
   if (!checks) noteBlindSpot(context, 'sites', 'STARLING_CHECKS=false', 'switched-off');
-  else if (!probes) noteBlindSpot(context, 'sites and DNS resolvers', 'STARLING_PROBES=false', 'switched-off');
+  else if (!probes) noteBlindSpot(context, unprobedSubject, 'STARLING_PROBES=false', 'switched-off');
   else noteBlindSpot(context, 'sites', 'STARLING_ENTRANCES=off', 'switched-off');
 }
 
