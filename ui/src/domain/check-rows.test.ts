@@ -1,6 +1,6 @@
 import type { CheckInfo } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { availabilityText, certificateText, describeStrip, runsOf, titleOfCheck } from './check-rows.js';
+import { availabilityText, certificateText, describeStrip, isNamedAfterContainer, runsOf } from './check-rows.js';
 import { formatSince } from './format.js';
 
 const nowMs = Date.UTC(2027, 0, 10, 12, 10);
@@ -35,7 +35,7 @@ it.each([
   expect(certificateText({ notAfter, isExpiring: false }, nowMs)).toBe(text);
 });
 
-it('the site at a published port is called by its Compose project, and keeps its port only beside another such site', () => {
+it('only the site at a published port is named after its container', () => {
   const declared = {
     'blog1-proxy:8001': 'container blog1/proxy',
     'shop-web:80': 'container shop/web',
@@ -44,11 +44,5 @@ it('the site at a published port is called by its Compose project, and keeps its
     'web-1:443': 'port 443',
   };
   const sites = Object.entries(declared).map(([name, declaredBy]) => ({ name, entrance: { declaredBy } }) as CheckInfo);
-  expect(sites.map((site) => titleOfCheck(site, sites))).toEqual([
-    'blog1',
-    'shop:80',
-    'shop:81/login',
-    'wiki.example:8443',
-    'web-1:443',
-  ]);
+  expect(sites.map(isNamedAfterContainer)).toEqual([true, true, true, false, false]);
 });

@@ -20,23 +20,10 @@ export function isCheckOf({ name, cause }: CheckInfo, finding: Finding): boolean
 
 type Site = Pick<CheckInfo, 'name' | 'entrance'>;
 
-/**
- * A container's published port has no host name, so its site is called `blog1-proxy:8001`, which is no address. Returns
- * the Compose project or the container of such a site, and the rest of its name. Returns null for any other check.
- */
-export function containerSiteOf({ name, entrance }: Site): { project: string; port: string; path: string } | null {
-  const [, container = ''] = /^container (.+)/.exec(entrance?.declaredBy ?? '') ?? [];
-  const [, host, port = '', path = ''] = /^([^/]+):(\d+)(\/.*)?$/.exec(name) ?? [];
-  return host === container.replace('/', '-') ? { project: container.replace(/\/.*/, ''), port, path } : null;
-}
-
-/** Returns the name of a check for people, such as `blog1`. The sites of one project keep their ports. */
-export function titleOfCheck(check: Site, all: readonly Site[]): string {
-  const site = containerSiteOf(check);
-  if (site === null) return check.name;
-  const { project, port, path } = site;
-  const isAlone = all.every((other) => other.name === check.name || containerSiteOf(other)?.project !== project);
-  return `${project}${isAlone ? '' : `:${port}`}${path}`;
+/** A container's published port has no host name, so its site has a name such as `blog1-proxy:8001`, which is no address. */
+export function isNamedAfterContainer({ name, entrance }: Site): boolean {
+  const [, container] = /^container (.+)/.exec(entrance?.declaredBy ?? '') ?? [];
+  return container !== undefined && name.startsWith(`${container.replace('/', '-')}:`);
 }
 
 /** Rounds down, so that a service that had an outage never shows 100 %. */

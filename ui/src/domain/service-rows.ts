@@ -341,7 +341,7 @@ function withFinding(row: ServiceRow, finding: Finding): ServiceRow {
   if (row.tone !== 'good' && row.state !== 'unknown') return { ...row, tone, works: row.works ?? false };
   const isDown = kindOf(finding.cause).effect === 'stops' && row.check === undefined;
   const { statement, name } = finding;
-  const subjects = [row.name, `${row.name} on ${name}`, `the site ${row.name}`];
+  const subjects = [row.name, `${row.name} on ${name}`, `the site ${row.name}`, `the site ${row.name} on ${name}`];
   const isAboutRow = statement !== undefined && subjects.includes(statement.subject);
   const now = printable(isAboutRow ? describePredicate(statement, 'present') : finding.text);
   return { ...row, tone, state: isDown ? 'fails' : 'has a problem', now, works: !isDown };

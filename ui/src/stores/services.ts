@@ -1,14 +1,7 @@
 /** Everything that runs in the network, joined from the checks, the graph, the hosts' lists, the workloads and the jobs. */
 import { computed, type ComputedRef } from 'vue';
-import {
-  allWorkloadsOf,
-  type ChecksResponse,
-  type NodesResponse,
-  printable,
-  type WorkloadsResponse,
-} from '@starling/contract';
+import { allWorkloadsOf, type ChecksResponse, type NodesResponse, type WorkloadsResponse } from '@starling/contract';
 import { fetchHostServices, fetchNodes } from '../api/rest.js';
-import { titleOfCheck } from '../domain/check-rows.js';
 import { nameOf, stateSeconds } from '../domain/network-view.js';
 import { type Graph, ServiceGraph } from '../domain/service-graph.js';
 import { type Job, type ServiceRow, serviceRowsOf } from '../domain/service-rows.js';
@@ -74,8 +67,6 @@ export function useServices(): Services {
     const self = network.newest.value?.nodes.get(network.newest.value.asOf.node);
     return self === undefined ? 0 : Math.ceil(stateSeconds(self, network.nowMs.value) / 60);
   });
-  const withTitle = (row: ServiceRow): ServiceRow =>
-    row.check ? { ...row, name: printable(titleOfCheck(row.check, checks.answer.value?.checks ?? [])) } : row;
   const rows = computed(() =>
     page.pastMs !== null
       ? []
@@ -90,7 +81,7 @@ export function useServices(): Services {
           incidents: incidents.value,
           observedMs: 60_000 * observedMinutes.value,
           nowMs: 60_000 * minute.value,
-        }).map(withTitle),
+        }),
   );
   const caveats = computed(() => {
     const error = checks.error.value ?? hosts.error.value ?? workloads.error.value;

@@ -2,13 +2,7 @@
 /** One check: its state, its availability, and a strip of the last day for each place that probes it. */
 import { computed } from 'vue';
 import type { CheckInfo, ChecksResponse } from '@starling/contract';
-import {
-  availabilityText,
-  certificateText,
-  containerSiteOf,
-  durationText,
-  titleOfCheck,
-} from '../../domain/check-rows.js';
+import { availabilityText, certificateText, isNamedAfterContainer, durationText } from '../../domain/check-rows.js';
 import { formatSince, formatSpan } from '../../domain/format.js';
 import { usePage } from '../../stores/page.js';
 import CheckIcon from './CheckIcon.vue';
@@ -37,14 +31,13 @@ const periods = computed(() => {
   <section class="panel padded" :data-check="check.name" :data-state="check.state">
     <p v-if="error !== null" role="status">Not up to date: {{ error }}</p>
     <p>
-      <CheckIcon :check="check" :is-stale="error !== null" /> <strong>{{ titleOfCheck(check, answer.checks) }}</strong>
-      {{ check.summary
+      <CheckIcon :check="check" :is-stale="error !== null" /> <strong>{{ check.name }}</strong> {{ check.summary
       }}<template v-if="check.since !== null && (check.verdict ?? check.state) !== 'up'">
         since {{ formatSince(Date.parse(check.since), nowMs) }}</template
       ><template v-if="check.reason !== null">: {{ check.reason }}</template>
     </p>
     <p class="facts secondary">
-      <span v-if="containerSiteOf(check) === null">{{ check.url }}</span>
+      <span v-if="!isNamedAfterContainer(check)">{{ check.url }}</span>
       <span v-if="check.entrance"
         >Entrance of {{ check.entrance.declaredBy }}, requested at {{ check.entrance.requestedAt }}</span
       >

@@ -2,7 +2,7 @@
 /** The page of one service: a check, a port, a unit, a container or a workload. The component is created anew for each. */
 import { computed } from 'vue';
 import { allWorkloadsOf, describeFinding, type Finding, isOnlyLead, printable } from '@starling/contract';
-import { isCheckOf, titleOfCheck } from '../../domain/check-rows.js';
+import { isCheckOf } from '../../domain/check-rows.js';
 import { changesOfService, pathOf } from '../../domain/service-changes.js';
 import { serviceNameOf } from '../../domain/service-graph.js';
 import { nameOf, selectorOfNode } from '../../domain/network-view.js';
@@ -77,9 +77,7 @@ const row = computed(() => {
   return rowOf(id) ?? rowOf(services.serviceGraph.value.serviceOf(id));
 });
 const title = computed(() => {
-  const all = answer.value?.checks ?? [];
-  const check = all.find(({ name }) => name === props.name);
-  if (check !== undefined) return printable(titleOfCheck(check, all));
+  if (type === 'check' && node === '') return printable(ownName);
   const program =
     (type === 'check' ? undefined : namesOf('unit').map(serviceNameOf)[0]) ??
     (type === 'port' ? `port ${ownName}` : serviceNameOf(ownName));
