@@ -86,7 +86,12 @@ function lifeWithHarmOf(finding: Finding, harm: Finding): string {
   return [
     print('First', { finding, status: 'begun' }),
     print('Update', { finding: leading, status: 'begun', note: 'new-harm', isUpdate: true, incident }),
-    print('End', { finding: leading, status: 'ended', durationSeconds: 600, incident: { ...incident, affected } }),
+    print('End', {
+      finding: leading,
+      status: 'ended',
+      durationSeconds: 600,
+      incident: { ...incident, affected, alsoAffected: '' },
+    }),
   ].join('\n');
 }
 

@@ -71,7 +71,7 @@ export const demoWalkthrough: readonly ReadmeStep[] = [
     waitsFor: findingsWith(/^(?=.*node-7: missing)(?=.*has stopped listening)/),
     isRepeated: true,
     output:
-      /^(?=[^]*node-7 is missing)[^]*database on node-5 is down: port \d+ has stopped listening.*\s+Affected: .*shop[^]*"schema 42" was marked/,
+      /^(?=[^]*node-7 is missing)[^]*shop is down, .*database on node-5 is down: port \d+ has stopped listening[^]*"schema 42" was marked/,
     exitCode: 3,
   },
   { command: 'npx starling history node-7', output: /node-7[^]*CPU busy/ },

@@ -37,6 +37,9 @@ export interface RowOptions {
   readonly maxLeads?: number;
 }
 
+/** Returns words such as `, on db-1`, or nothing if the machine needs no mention. */
+type PlaceOf = (machine: string | undefined) => string;
+
 /** @param findings the leading finding of an incident, followed by any findings of the same cause that are shown with it */
 export function rowsOfIncident(findings: readonly [Finding, ...Finding[]], options: RowOptions = {}): IncidentRow[] {
   const { title, start, affected = '', firstCommand, maxLeads = maxLeadsInMessage } = options;
@@ -44,6 +47,10 @@ export function rowsOfIncident(findings: readonly [Finding, ...Finding[]], optio
   const { harm, lastKnown, evidence } = finding;
   const isAlone = findings.length === 1;
   const leads = isAlone ? (finding.leads ?? []).slice(0, maxLeads) : [];
+  // The title of a site that runs on one machine has that machine, and the rows name only other machines.
+  const isLocalSite = harm === undefined ? evidence['check'] !== undefined : harm.node === finding.node;
+  const named = title !== undefined && isAlone && isLocalSite && finding.node !== '' ? finding.name : '';
+  const placeOf: PlaceOf = (machine = '') => (machine === '' || machine === named ? '' : `, on ${machine}`);
   const victims = rowOf('visitors', affected);
   const opening =
     title === undefined
@@ -64,9 +71,9 @@ export function rowsOfIncident(findings: readonly [Finding, ...Finding[]], optio
     ...opening.filter((row) => !isChange(row)),
     ...context,
     ...opening.filter(isChange),
-    ...changeRowsOf(findings),
-    ...wayBackRowsOf(leads[0]),
-    ...(firstCommand ? [runRowOf('Try first', firstCommand.machine, firstCommand.command)] : []),
+    ...changeRowsOf(findings, placeOf),
+    ...wayBackRowsOf(placeOf, leads[0]),
+    ...(firstCommand ? [runRowOf(`Try first${placeOf(firstCommand.machine)}`, firstCommand.command)] : []),
   ].filter(({ text, command = '' }) => text !== '' && printable(command) === command);
 }
 
@@ -79,8 +86,8 @@ function rowOf(type: IncidentRow['type'], text: string): IncidentRow {
   return { type, text: printable(text) };
 }
 
-function runRowOf(label: string, machine: string, command: string): IncidentRow {
-  return { ...rowOf('run', `${label}${machine && `, on ${machine}`}`), command };
+function runRowOf(label: string, command: string): IncidentRow {
+  return { ...rowOf('run', label), command };
 }
 
 function typeOf({ type }: Lead): IncidentRow['type'] {
@@ -109,17 +116,17 @@ function describeLeadBeyond(title: string, lead: Lead, isFirst: boolean): string
 }
 
 /** Leads have their changes already. What several machines share comes last, because each machine's own change tells more. */
-function changeRowsOf(findings: readonly [Finding, ...Finding[]]): IncidentRow[] {
+function changeRowsOf(findings: readonly [Finding, ...Finding[]], placeOf: PlaceOf): IncidentRow[] {
   const finding = findings.find(({ changes }) => changes !== undefined) ?? findings[0];
   const changes = rankedChangesOf(finding);
   const [first] = changes;
   const lines = changes.map(
-    ({ time, name, text }) => `Changed ${describeTimeBefore(time, finding.since)}${name && `, on ${name}`}: ${text}`,
+    ({ time, name, text }) => `Changed ${describeTimeBefore(time, finding.since)}${placeOf(name)}: ${text}`,
   );
   return [
     ...[...lines, finding.shared ? `In common: ${finding.shared.text}` : ''].map((text) => rowOf('changed', text)),
     // Undoing a less telling change may not help, so only the first change has its way back.
-    ...wayBackRowsOf(first && { ...first, machine: first.name }),
+    ...wayBackRowsOf(placeOf, first && { ...first, machine: first.name }),
   ];
 }
 
@@ -130,10 +137,13 @@ interface WayBack {
   readonly isHistory?: boolean;
 }
 
-function wayBackRowsOf({ wayBack, machine = '' }: { wayBack?: WayBack; machine?: string } = {}): IncidentRow[] {
+function wayBackRowsOf(
+  placeOf: PlaceOf,
+  { wayBack, machine }: { wayBack?: WayBack; machine?: string } = {},
+): IncidentRow[] {
   if (wayBack === undefined) return [];
   const { text, command, note, isHistory } = wayBack;
-  const row = runRowOf(isHistory === true ? 'History' : 'Way back', machine, command ?? text);
+  const row = runRowOf(`${isHistory === true ? 'History' : 'Way back'}${placeOf(machine)}`, command ?? text);
   const worded = command === undefined ? rowOf('run', `${row.text}: ${text}`) : row;
   return [{ ...worded, ...(note !== undefined && { note: printable(note) }) }];
 }

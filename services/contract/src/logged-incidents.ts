@@ -1,14 +1,15 @@
 /** Joins the entries of the incident log into incidents for people: one cause, and its victims. */
 import { describeAcknowledgementInFull } from './finding-text.js';
 import { titleOf } from './headline.js';
-import { describeAffected } from './incident-groups.js';
+import { describeAffected, describeAlsoAffected } from './incident-groups.js';
+import { describeTitle } from './statement.js';
 import type { IncidentInfo, WholeIncident } from './routes/incidents.js';
 
 const maxVictims = 1_000;
 
-/** The entry of a cause, with the id and the severity of its whole incident. */
+/** The entry of a cause, with the id, the severity and the period of its whole incident. */
 export interface JoinedIncident extends IncidentInfo {
-  /** The line that lists the victims; empty if there are none. */
+  /** The line that lists the victims beyond the title; empty if there are none. */
   readonly affected: string;
 }
 
@@ -25,18 +26,17 @@ export function joinIncidents(entries: readonly IncidentInfo[]): JoinedIncident[
 /** Returns the incidents as the route `listWholeIncidents` has them. An incident is open while any of its entries is. */
 export function wholeIncidentsOf(entries: readonly IncidentInfo[]): WholeIncident[] {
   return groupEntries(entries).map(([cause, victims]) => {
-    const { id, finding } = joinIncident(cause, victims);
+    const { id, finding, start, end, outcome } = joinIncident(cause, victims);
     const members = [cause, ...victims];
     const timeline = members.flatMap(timelineOf).sort((a, b) => a.time.localeCompare(b.time));
-    const isOpen = members.some(({ end }) => end === null);
     return {
       id,
       title: titleOfIncident(cause),
       severity: finding.severity,
       isQuiet: members.every((member) => member.finding.isQuiet === true),
-      start: timeline[0]?.time ?? cause.start,
-      end: isOpen ? null : members.reduce((last, { end }) => (end !== null && end > last ? end : last), cause.start),
-      outcome: isOpen ? 'open' : cause.outcome,
+      start,
+      end,
+      outcome,
       cause,
       victims: victims.slice(0, maxVictims),
       timeline: timeline.slice(0, 2 * maxVictims),
@@ -84,10 +84,29 @@ export function joinIncident(cause: IncidentInfo, victims: readonly IncidentInfo
   // A replaced finding, such as `missing` before `crash-loop`, is an earlier name of the cause and no victim.
   const affected = victims.filter(({ outcome }) => outcome !== 'replaced').map((victim) => victim.finding);
   const isCritical = affected.some(({ severity, isQuiet }) => severity === 'critical' && isQuiet !== true);
+  // An entry forgets a harm that has recovered, but keeps the title that begins with that harm.
+  const named = affected.find((victim) => titleOfIncident(cause).startsWith(describeTitle(victim)));
+  const harm = named && ({ ...named, link: 'lead' } as const);
   return {
     ...cause,
+    ...periodOfIncident(cause, victims),
     id: (finding.role === 'affected' ? undefined : finding.incident) ?? id,
     finding: isCritical ? { ...finding, severity: 'critical' } : finding,
-    affected: describeAffected(affected, finding),
+    affected: harm ? describeAlsoAffected(affected, { ...finding, harm }) : describeAffected(affected, finding),
   };
+}
+
+/** An incident lasts from the first start to the last end of its entries. */
+function periodOfIncident(
+  cause: IncidentInfo,
+  victims: readonly IncidentInfo[],
+): Pick<IncidentInfo, 'start' | 'end' | 'outcome' | 'durationSeconds'> {
+  const members = [cause, ...victims];
+  const [start = cause.start] = members.map((member) => member.start).sort();
+  const ends = members.map(({ end }) => end);
+  const end = ends.includes(null) ? null : (ends.map(String).sort().at(-1) ?? null);
+  const secondsUntilEndOf = (member: IncidentInfo): number =>
+    Math.round((Date.parse(member.start) - Date.parse(start)) / 1_000) + member.durationSeconds;
+  const durationSeconds = Math.max(...members.map(secondsUntilEndOf));
+  return { start, end, outcome: end === null ? 'open' : cause.outcome, durationSeconds };
 }

@@ -105,7 +105,7 @@ describe.skipIf(!['nginx', 'dnsmasq', 'redis-server'].every(isInstalled))('a sho
         });
         await annotate(`After ${Math.round((Date.now() - plantedAtMs) / 1_000)} s: ${alarms().at(-1)}`);
         const isListed = async (): Promise<boolean> =>
-          /^ +Affected: app, database, shop/m.test((await fleet.starling('status')).output);
+          /shop is down.*\n +Also affected: app, database/.test((await fleet.starling('status')).output);
         await eventually('the status lists all victims', isListed, deadlineMs, 3_000);
         // A second message about a victim would wait at most 15 s for its cause.
         await sleep(16_000);

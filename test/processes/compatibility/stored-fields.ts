@@ -141,6 +141,7 @@ interface ListedFields {
     | 'queues.announcement.finding'
     | 'queues.announcement.incident'
     | 'queues.announcement.incident.affected'
+    | 'queues.announcement.incident.alsoAffected'
     | 'queues.announcement.incident.causeKey'
     | 'queues.announcement.incident.id'
     | 'queues.announcement.incident.kind'

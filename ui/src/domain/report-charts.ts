@@ -28,7 +28,7 @@ export function plotOf(chart: ReportChart, offsetMs: number, band: PlotBand, tic
       },
     ],
     bands: [band],
-    thresholds: [],
+    thresholds: chart.threshold === undefined ? [] : [chart.threshold],
     ticks: ticks.filter(({ atMs }) => atMs >= period.fromMs && atMs <= period.toMs),
     forecasts: [],
     isAge: false,

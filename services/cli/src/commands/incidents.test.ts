@@ -60,3 +60,15 @@ it('a cause and its victim are one incident, with the id and the severity of the
     /^=host-2 has a full disk\n\nAt its worst +\/srv is 98 % full\n[^]*Affected +shop: down \(30 min[^]*Meaning +Full/,
   );
 });
+
+it('an incident is open while its harm lasts, and does not list the subject of its title as affected', () => {
+  const incident = disk.id;
+  const title = 'shop is down, because a disk is full';
+  const cause = { ...disk, title, finding: { ...disk.finding, role: 'cause', incident } } as const;
+  const statement = { subject: 'shop', present: 'is down', past: 'was down', end: 'works again' };
+  const finding = { ...findingOf('', 'down', { name: 'shop', statement }), role: 'affected', incident } as const;
+  const victim = { ...open, start: disk.start, durationSeconds: 2_400, finding };
+  const text = formatIncidentList({ asOf, incidents: [cause, victim] });
+  expect(text).toContain('40 min 00 s, still open');
+  expect(text).not.toMatch(/affected/i);
+});

@@ -2,7 +2,7 @@
 import {
   compareNames,
   describeAcknowledgement,
-  describeAffected,
+  describeAlsoAffected,
   countGaps,
   describeGapCount,
   describeOpening,
@@ -119,7 +119,7 @@ async function fetchScope(api: ApiClient): Promise<string | null> {
   if (coverage === null) return null;
   const count = countGaps(coverage);
   const notice = coverage.messages.senders === 0 ? ' No machine sends notifications.' : '';
-  return `Watched: ${coverage.watched.join(', ')}. ${count === 0 ? '' : '"starling doctor" lists '}${describeGapCount(count)}.${notice}`;
+  return `Watched: ${coverage.watched.join(', ')}. ${count === 0 ? '' : '"starling doctor" lists '}${describeGapCount(count, coverage.isStarting)}.${notice}`;
 }
 
 /** Says on stderr whose view it is while the designated node does not answer. */
@@ -200,7 +200,7 @@ function linesOfCause(incidents: readonly FindingGroup[], now: string): string[]
       !isQuiet && alike.length === 0 && [undefined, '', cause.node].includes(cause.about?.split('/')[1]);
     const firstCommand = hasCommand ? firstCommandOf(cause, { edges: [] }, () => cause.name) : null;
     const details = [
-      ...rowsOfIncident(causes, { affected: describeAffected(affected, cause), firstCommand }).flatMap(linesOfRow),
+      ...rowsOfIncident(causes, { affected: describeAlsoAffected(affected, cause), firstCommand }).flatMap(linesOfRow),
       ...explainQuiet(isQuiet ? causes : []).map(describeQuietReason),
       ...causes
         .slice(0, maxLinesOfCause)

@@ -43,20 +43,24 @@ const event = object(
   ['noteId'],
 );
 
-const chart = object({
-  metric: { type: 'string', description: 'Id of the metric, or `failing` and `duration` for the probes of a check' },
-  title: { type: 'string', description: 'Such as `Memory used`' },
-  subject: { type: 'string', description: 'The name of the check or the machine' },
-  name: { type: 'string', description: 'Name of the metric' },
-  unit: { type: 'string' },
-  start: time,
-  stepSeconds: { type: 'number' },
-  values: {
-    type: 'array',
-    items: { type: ['number', 'null'] },
-    description: 'The highest value of each step, at most 120; null where nothing is known',
+const chart = object(
+  {
+    metric: { type: 'string', description: 'Id of the metric, or `failing` and `duration` for the probes of a check' },
+    title: { type: 'string', description: 'Such as `Memory used`' },
+    subject: { type: 'string', description: 'The name of the check or the machine' },
+    name: { type: 'string', description: 'Name of the metric' },
+    unit: { type: 'string' },
+    start: time,
+    stepSeconds: { type: 'number' },
+    values: {
+      type: 'array',
+      items: { type: ['number', 'null'] },
+      description: 'The highest value of each step, at most 120; null where nothing is known',
+    },
+    threshold: { type: 'number', description: 'The limit of the rule that has fired. Since release 0.8.0' },
   },
-});
+  ['threshold'],
+);
 
 const overviewRow = object(
   {

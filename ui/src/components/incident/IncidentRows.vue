@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** A list of incidents, each with its cause, its victims and its time. */
-import { describeAffected, printable, type WholeIncident } from '@starling/contract';
+import { joinIncident, printable, type WholeIncident } from '@starling/contract';
 import { formatSince } from '../../domain/format.js';
 import { describeDuration } from '../../domain/incident-text.js';
 import { useNetwork } from '../../stores/network.js';
@@ -9,11 +9,7 @@ import IncidentLink from './IncidentLink.vue';
 
 defineProps<{ incidents: readonly WholeIncident[]; pageMsOf: (time: string) => number }>();
 const network = useNetwork();
-const affectedOf = ({ cause, victims }: WholeIncident): string =>
-  describeAffected(
-    victims.flatMap(({ outcome, finding }) => (outcome === 'replaced' ? [] : finding)),
-    cause.finding,
-  );
+const affectedOf = ({ cause, victims }: WholeIncident): string => joinIncident(cause, victims).affected;
 </script>
 
 <template>
@@ -28,7 +24,7 @@ const affectedOf = ({ cause, victims }: WholeIncident): string =>
       <span class="secondary"
         >{{ formatSince(pageMsOf(incident.start), network.nowMs.value) }} ·
         <component :is="incident.end === null ? 'strong' : 'span'">{{
-          describeDuration({ ...incident.cause, outcome: incident.outcome })
+          describeDuration(joinIncident(incident.cause, incident.victims))
         }}</component></span
       >
       <span v-if="affectedOf(incident) !== ''" class="affected secondary">{{ printable(affectedOf(incident)) }}</span>

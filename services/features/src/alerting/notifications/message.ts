@@ -30,6 +30,8 @@ export interface IncidentSummary {
   readonly severity: Finding['severity'];
   /** The line that lists the victims. Only the item of a cause with victims has this field. */
   readonly affected?: string;
+  /** Only in an end: the line without the harm, for a message that has already said that the harm is over. It may be empty. */
+  readonly alsoAffected?: string | undefined;
 }
 
 export interface MessageItem {
@@ -194,7 +196,12 @@ function pastCauseRowsOf(item: MessageItem, now: Date): IncidentRow[] {
 /** Returns the whole body of a message about one problem. */
 function rowsBelowTitleOf(item: MessageItem, now: Date, title: string): IncidentRow[] {
   const news = newsBelowTitleOf(item, now);
-  if (news !== null) return [{ type: 'visitors', text: news }, ...pastCauseRowsOf(item, now), ...rowsOf(item)];
+  if (news !== null)
+    return [
+      { type: 'visitors', text: news },
+      ...pastCauseRowsOf(item, now),
+      ...rowsOf(item, item.status === 'ended' ? title : undefined),
+    ];
   const { finding, zone } = item;
   const [first, ...rest] = rowsOf(item, title, describeStart(finding.harm ?? finding, now.toISOString()));
   // Some receivers reject a message without a body.
@@ -264,7 +271,9 @@ export function rowsOf(item: MessageItem, title?: string, start?: string): Incid
   const affected = incident?.affected;
   if (status === 'begun')
     return rowsOfIncident([finding], { title, start, affected, firstCommand: firstCommandOfItem(item) });
-  return affected === undefined ? [] : [{ type: 'visitors', text: affected.replace(':', ' until then:') }];
+  const isHarmNamed = (title === undefined ? harmOfSuspect(item) : finding.harm) !== undefined;
+  const line = (isHarmNamed ? incident?.alsoAffected : undefined) ?? affected ?? '';
+  return line === '' ? [] : [{ type: 'visitors', text: line.replace(':', ' until then:') }];
 }
 
 function firstCommandOfItem(item: MessageItem): FirstCommand | null {

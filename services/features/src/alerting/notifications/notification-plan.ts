@@ -396,18 +396,18 @@ function summariesIn(
   isEnd = cause.pending?.status === 'ended',
   namesAll = isAboutNewVictims(cause),
 ): (news: ProblemNews) => IncidentSummary {
-  const { key: causeKey, cause: kind } = cause.finding;
+  const { finding: leading, toldHarm } = cause;
+  const { key: causeKey, cause: kind } = leading;
   const summary = { id: cause.problem.incidentId, causeKey, kind, severity: cause.severity };
   const listed = victims.filter((victim) => (isEnd ? victim.wasListed || victim.wasHeldBack : victim.isAlerting));
   const brief = victims.filter((victim) => victim.wasHeldBack && !listed.includes(victim));
   const others = listed.map(({ finding }) => finding).filter((finding) => !isPartOfCause(finding, cause.finding));
   // An update about new victims must name them, even the check of the failed service.
-  const lasting = isEnd
-    ? describeAffected(others, cause.finding)
-    : describeAlsoAffected(others, cause.finding, namesAll);
+  const lasting = isEnd ? describeAffected(others, leading) : describeAlsoAffected(others, leading, namesAll);
   const recovered = describeAffected(brief.map(({ finding }) => finding)).replace(':', ' for a short time:');
   const affected = [lasting, recovered].filter((text) => text !== '').join('. ');
-  return (news) => (news === cause && affected !== '' ? { ...summary, affected } : summary);
+  const ofEnd = isEnd && toldHarm && { alsoAffected: describeAlsoAffected(others, { ...leading, harm: toldHarm }) };
+  return (news) => (news === cause && affected !== '' ? { ...summary, ...ofEnd, affected } : summary);
 }
 
 /** Gives all members of an incident one spacing, and counts the latest message about the incident there. */

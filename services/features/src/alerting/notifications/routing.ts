@@ -62,7 +62,7 @@ export class Routing {
       const place = namespace === undefined ? '' : `, in the namespace ${namespace}`;
       const remark = `${finding.harm?.link === 'lead' ? finding.name : 'The cause'} lies outside your workloads${place}`;
       const affected = incident.affected === undefined ? remark : `${incident.affected}. ${remark}`;
-      return { ...item, incident: { ...incident, affected } };
+      return { ...item, incident: { ...incident, affected, alsoAffected: undefined } };
     };
     const [first, ...others] = message.items;
     return { ...message, items: [withRemark(first), ...others.map(withRemark)] };

@@ -54,6 +54,18 @@ it('an end says first what works again and after how long, and then names a caus
   expect([endOf('lead'), endOf('cause')]).toEqual([[recovery], [recovery, expect.stringMatching(/^app on web-1/)]]);
 });
 
+it('an end does not list its own subject as affected', () => {
+  const item = crashOn('web-1', { harm: { ...shop, link: 'lead' } });
+  const lines = { affected: 'Affected: blog, shop', alsoAffected: 'Also affected: blog' };
+  const incident = { id: '', causeKey: item.finding.key, kind: '', severity: 'critical', ...lines } as const;
+  expect(bodyOf([{ ...item, incident, status: 'ended' }]).slice(1)).toEqual(['Also affected until then: blog']);
+});
+
+it("the rows do not repeat the machine of the title's site", () => {
+  const body = bodyOf([crashOn('web-1', { harm: { ...shop, node: 'web-1', link: 'cause' } })]).join('\n');
+  expect(body).toMatch(/\nChanged just before: .*\nWay back:\n[^]*\nTry first:\n/);
+});
+
 it('a network with the default name has no footer, and Slack gets no empty block', () => {
   const bodyIn = (cluster: string): string =>
     JSON.stringify(receivers.slack.request({ items: [crashOn('web-1')] }, { ...context, cluster }, address));

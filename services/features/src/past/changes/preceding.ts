@@ -92,7 +92,7 @@ export function withPrecedingChanges(
     const mayHaveLeads =
       !isWitnessedCause(finding, victims) && (finding.role === 'cause' || kindOf(finding.cause).isSymptom === true);
     const leads = (mayHaveLeads ? selected.slice(0, count) : []).flatMap((item, index) =>
-      ranked[index] === undefined ? [] : leadOfChange(item, ranked[index], dated),
+      ranked[index] === undefined ? [] : leadOfChange(item, ranked[index], dated, view),
     );
     return {
       ...finding,
@@ -105,14 +105,15 @@ export function withPrecedingChanges(
   return withChangesOfRelatedFaults(annotated);
 }
 
-function leadOfChange({ change, isFresh }: SelectedChange, listed: Change, { since }: Finding): Lead {
+function leadOfChange({ change, isFresh }: SelectedChange, listed: Change, { since }: Finding, view: FinderView): Lead {
   const { name, text, time, wayBack, isAfterLastGoodProbe } = listed;
   const before = describeTimeBefore(time, since);
+  const place = view.nodes.length === 1 ? '' : name;
   const remark = isAfterLastGoodProbe === false ? '; a probe has passed since' : '';
   return {
     type: isFresh ? 'change' : 'earlier-change',
-    title: `${describeChangeBriefly(change)}${name && ` on ${name}`} ${before}`,
-    text: `Changed ${before}${name && `, on ${name}`}: ${text}${remark}`,
+    title: `${describeChangeBriefly(change)}${place && ` on ${place}`} ${before}`,
+    text: `Changed ${before}${place && `, on ${place}`}: ${text}${remark}`,
     time,
     ...(wayBack && { wayBack }),
     ...(name !== '' && { machine: name }),

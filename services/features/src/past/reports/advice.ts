@@ -6,8 +6,6 @@ import type { IncidentEntries } from './entries.js';
 
 /** A unit that systemd restarts is back long before this time. */
 const minUnrestartedSeconds = 60;
-/** A crash also causes changes of these types, and nobody can undo a crash. */
-const changesOfCrash = new Set(['boot', 'started', 'restarted', 'stopped', 'port-opened', 'port-closed']);
 
 export function adviceOf({ cause, victims }: IncidentEntries, examined: readonly ExaminedService[]): string[] {
   const { finding, durationSeconds } = cause;
@@ -16,8 +14,6 @@ export function adviceOf({ cause, victims }: IncidentEntries, examined: readonly
   const isService = type === 'port' || type === 'unit';
   const ownUnit = type === 'unit' ? name : String(unit);
   const advice = [fillAdvice(kindOf(finding.cause).advice, finding)];
-  if (finding.changes?.some((change) => !changesOfCrash.has(change.type)) === true)
-    advice.push('Review the change that came just before the fault, and undo it if it fits.');
   if (ended === 'on-request')
     advice.push('The service was asked to stop. Find out by whom, and start it if that was a mistake.');
   const hasStayedDown = (ended === 'by-itself' || signal !== undefined) && durationSeconds >= minUnrestartedSeconds;

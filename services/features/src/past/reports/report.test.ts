@@ -69,6 +69,14 @@ it.each<[Partial<ReportFacts>, string, string]>([
   expect([report.headline, report.figures[0]?.value]).toEqual([headline, duration]);
 });
 
+it("the chart of a rule's metric has the threshold", () => {
+  const chart = { title: '', subject: 'db-1', name: '', unit: '', start: timeAt(0), stepSeconds: 10, values: [218] };
+  const charts = ['queue_length', 'workers'].map((metric) => ({ ...chart, metric }));
+  const kept = { id: '', startMs: 0, isCritical: false, chain: [], changes: [], examined: [], messages: [], charts };
+  const cause = entryOf(findingOf('b', 'queue', { evidence: { metric: 'queue_length', threshold: 100 } }), 10, 19);
+  expect(reportOf({ cause, kept }).report.charts.map(({ threshold }) => threshold)).toEqual([100, undefined]);
+});
+
 it('the time in which a check was only slow does not count as its outage', () => {
   const steps = [
     {

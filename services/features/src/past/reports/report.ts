@@ -4,7 +4,6 @@ import {
   describeChangesBefore,
   describeFinding,
   describeLeads,
-  describeTitle,
   type ExaminedService,
   explainQuiet,
   factsOf,
@@ -21,6 +20,7 @@ import {
   listOf,
   printable,
   raisesAlert,
+  type ReportChart,
   type ReportEvent,
   titleOfIncident,
 } from '@starling/contract';
@@ -61,8 +61,7 @@ function reportOf(facts: ReportFacts): IncidentReport {
   const { cause, victims, kept, notes = [] } = facts;
   const { finding } = cause;
   const joined = joinIncident(cause, victims);
-  const { startMs, endMs } = periodOf(facts);
-  const isOpen = !Number.isFinite(endMs);
+  const isOpen = joined.end === null;
   const examined = kept?.examined.length ? kept.examined : (finding.examined ?? []);
   const outermost = kept?.chain[0]?.subjects[0];
   const headline = headlineOfIncident(facts, outermost);
@@ -85,8 +84,8 @@ function reportOf(facts: ReportFacts): IncidentReport {
     ...(leads.length > 0 && { leads: describeLeads({ leads }, leads.length).map(printable) }),
     severity: joined.finding.severity,
     outcome: isOpen ? 'open' : ([...harm, cause].find(({ outcome }) => outcome !== 'resolved')?.outcome ?? 'resolved'),
-    start: new Date(startMs).toISOString(),
-    end: isOpen ? null : new Date(endMs).toISOString(),
+    start: joined.start,
+    end: joined.end,
     figures: [
       durationFigureOf(facts, outermost),
       ...requestFigureOf(facts),
@@ -102,9 +101,17 @@ function reportOf(facts: ReportFacts): IncidentReport {
     advice: adviceOf(facts, examined),
     firstCommand,
     meaning: kindOf(finding.cause).meaning,
-    charts: [...(kept?.charts ?? [])],
+    charts: (kept?.charts ?? []).map((chart) => withThreshold(chart, finding)),
     cause: { key: finding.key, cause: finding.cause },
   };
+}
+
+/** The chart of a counter shows a rate, which the threshold of an increase does not fit. */
+function withThreshold(chart: ReportChart, finding: Finding): ReportChart {
+  const { metric, threshold } = factsOf(finding);
+  return chart.metric === metric && threshold !== undefined && !chart.unit.endsWith('/s')
+    ? { ...chart, threshold }
+    : chart;
 }
 
 type Figure = IncidentReport['figures'][number];
@@ -185,8 +192,7 @@ function evidenceOf(facts: ReportFacts, examined: readonly ExaminedService[]): I
   const isNew = (one: ExaminedService): boolean =>
     one.lines.length > 0 || !said.some((text) => text.includes(withoutFigures(signsOf(one))));
   const plain = [
-    ...(isMeasured ? [describeLimit(finding.cause, String(metric), thresholdText ? null : threshold)] : []),
-    ...describeOrder(facts),
+    ...(isMeasured && !thresholdText ? [describeLimit(finding.cause, String(metric), threshold)] : []),
     ...(url === undefined ? [] : [`The probes went to ${url}`]),
     ...(logSource === undefined ? [] : [`The quoted line is from ${logSource}`]),
     ...[...groupBy(read, ({ hasLog }) => hasLog)].map(
@@ -211,40 +217,17 @@ function evidenceOf(facts: ReportFacts, examined: readonly ExaminedService[]): I
   }));
 }
 
-/** @param threshold null if the four rows name the threshold */
-function describeLimit(rule: string, metric: string, threshold: number | null): string {
+function describeLimit(rule: string, metric: string, threshold: number): string {
   const [name = ''] = metric.split('{');
-  if (threshold === null) return `The rule ${rule} watches ${name}`;
   const limit = isRatio(name, '1') ? `${Number((100 * threshold).toPrecision(3))} %` : threshold;
   return `The rule ${rule} watches ${name}, and its limit is ${limit}`;
-}
-
-/** Says how closely the harm has followed its cause, which is the reader's best test of the cause. */
-function describeOrder(facts: ReportFacts): string[] {
-  const { cause, kept } = facts;
-  const [harm, ...relapses] = mainHarmOf(facts, kept?.chain[0]?.subjects[0]);
-  if (harm === undefined || harm.finding.key === cause.finding.key || relapses.length > 0) return [];
-  const lagOf = (time: string, ofCause: string): string => {
-    const seconds = Math.round((Date.parse(time) - Date.parse(ofCause)) / 1_000);
-    return `${Math.abs(seconds) < 60 ? `${Math.abs(seconds)} s` : formatSpan(Math.abs(seconds))} ${seconds < 0 ? 'before' : 'after'}`;
-  };
-  const lead = describeTitle(cause.finding);
-  const named = titleOfIncident(cause).includes(lead) ? 'the lead in the title' : `the lead "${lead}"`;
-  const fault = isWitnessedCause(cause.finding) ? 'the cause' : named;
-  const hasRecovered = harm.outcome === 'resolved' && cause.outcome === 'resolved';
-  const recovery = hasRecovered
-    ? `, and recovered ${lagOf(harm.end ?? '', cause.end ?? '')} ${isWitnessedCause(cause.finding) ? fault : 'that lead'} was seen to end`
-    : '';
-  return [
-    `${harm.finding.statement?.subject ?? harm.finding.name} began to fail ${lagOf(harm.start, cause.start)} ${fault} was first seen${recovery}`,
-  ];
 }
 
 function gapsOf({ cause, kept }: ReportFacts, examined: readonly ExaminedService[]): string[] {
   const namesOf = (services: readonly ExaminedService[]): string =>
     listOf([...new Set(services.map(({ service }) => service))]);
   const withGaps = examined.filter(({ gaps }) => gaps !== undefined);
-  const withoutLog = examined.filter(({ gaps, hasLog }) => gaps === undefined && !hasLog);
+  const withoutLog = examined.filter(({ gaps, hasLog, lines }) => gaps === undefined && !hasLog && lines.length === 0);
   const isUnexplained = examined.length === 0 && kindOf(cause.finding.cause).isSymptom === true;
   return [
     ...[...groupBy(withGaps, ({ gaps }) => gaps?.join('; '))].map(
