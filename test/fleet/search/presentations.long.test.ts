@@ -1,0 +1,28 @@
+/** In the stories of the search, no page, command or message disagrees with another about a title, a time or a change. */
+import { expect, it } from 'vitest';
+import type { Fleet } from '../rig/fleet.js';
+import { clusterScenarioOf } from './cluster/generator.js';
+import { scenarioOf } from './generator.js';
+import { partialScenarioOf } from './partial/generator.js';
+import { comparePresentations } from './presentations.js';
+import { play, type Scenario } from './scenario.js';
+
+const seedsUpTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1);
+const stories: (readonly [string, number, Scenario])[] = [
+  ...seedsUpTo(12).map((seed) => ['hosts', seed, scenarioOf(seed)] as const),
+  ...seedsUpTo(4).map((seed) => ['a cluster', seed, clusterScenarioOf(seed)] as const),
+  ...seedsUpTo(4).map((seed) => ['partial faults', seed, partialScenarioOf(seed)] as const),
+];
+
+it.each(stories)('all presentations agree in the story of %s with seed %i', async (_, __, scenario) => {
+  let fleet: Fleet | undefined;
+  const { messages } = await play(scenario, {
+    adapt: (base, machine) => {
+      ({ fleet } = machine);
+      return base;
+    },
+  });
+  const comparisons = fleet === undefined ? [] : await comparePresentations(fleet);
+  if (messages.length > 0) expect(comparisons).not.toEqual([]);
+  expect(comparisons.filter(({ agrees }) => !agrees)).toEqual([]);
+});
