@@ -208,10 +208,10 @@ it("the notes' helm test passes, and shows what doctor says", async () => {
   expect(stdout).toMatch(/^Watched: 2 machines/m);
 });
 
-const policyText = 'rules:\n  memory-used:\n    above: 97%\n';
+const policyText = 'rules:\n  memory-used:\n    above: 0.97\n';
 
 it.for([
-  ['rules set memory-used --above 95%', { rules: { 'memory-used': { above: '95%' } } }],
+  ['rules set memory-used --above 0.95', { rules: { 'memory-used': { above: 0.95 } } }],
   ['apply - < policy.yaml', policyText],
 ] as const)('"starling %s" prints a helm upgrade that changes only the policy', async ([command, policy]) => {
   const file = join(previous, 'policy.yaml');
