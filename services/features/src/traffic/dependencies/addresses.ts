@@ -1,12 +1,12 @@
 /**
  * Turns the addresses of sockets into node ids, without publishing an address.
  *
- * A node knows the addresses of its own machine, of its present and former peers, and of the members in /etc/hosts. For any
+ * A node knows the addresses of its own machine, of its present and recent peers, and of the members in /etc/hosts. For any
  * other server, the client publishes the port numbers of a few lasting connections, or the rate of its short connections
  * (`Hint`). The member that sees the same port numbers or a fitting rate at its end answers with a `Match`.
  * Where these ways fail, the node dials the server (introductions.ts).
  */
-import type { Address, NodeId } from '@starling/gossip';
+import { type Address, BoundedMap, limits, type NodeId } from '@starling/gossip';
 import { canonicalIp } from '@starling/runtime';
 import { isLoopback } from '../../platform/machine/connections.js';
 import { type Match, tagOf } from '../../records/served-ports.js';
@@ -48,6 +48,12 @@ export class AddressBook {
   /** The addresses that only a match has tied to a member. Such an address can move, as the address of a failover pair does. */
   readonly #confirmations = new Map<string, Confirmation>();
   readonly #peerHosts = new Map<NodeId, string>();
+  /** The known addresses that a socket of this machine has had. */
+  readonly #used = new Set<string>();
+  /** The addresses of former peers. Older unused addresses are dropped, or a seed would keep the address of every member. */
+  readonly #formerHosts = new BoundedMap<string, true>(limits.maxRememberedPeers, (host) => {
+    if (!this.#used.has(host)) this.#drop(host);
+  });
   readonly #isOwnLoopback: (address: string) => boolean;
   ownAddresses: ReadonlySet<string> = new Set();
 
@@ -57,8 +63,11 @@ export class AddressBook {
     this.#isOwnLoopback = ownAddress === undefined ? isLoopback : (address): boolean => address === ownAddress;
   }
 
-  readonly nodeAt = (address: string): NodeId | null =>
-    this.#isOwnLoopback(address) || this.ownAddresses.has(address) ? this.#self : (this.#nodes.get(address) ?? null);
+  readonly nodeAt = (address: string): NodeId | null => {
+    if (this.#isOwnLoopback(address) || this.ownAddresses.has(address)) return this.#self;
+    if (this.#nodes.has(address)) this.#used.add(address);
+    return this.#nodes.get(address) ?? null;
+  };
 
   addressOf(node: NodeId): string | undefined {
     return [...this.#nodes].reverse().find(([, known]) => known === node)?.[0];
@@ -78,7 +87,9 @@ export class AddressBook {
   }
 
   onPeerDown(peer: NodeId): void {
+    const host = this.#peerHosts.get(peer);
     this.#peerHosts.delete(peer);
+    if (host !== undefined) this.#formerHosts.set(host, true);
   }
 
   /** Learns the addresses that /etc/hosts gives to members. DNS is not asked, because a query is a packet. */
@@ -106,17 +117,21 @@ export class AddressBook {
   learn(address: string, node: NodeId | null, confirmation?: Confirmation): void {
     if (confirmation === undefined) this.#confirmations.delete(address);
     else this.#confirmations.set(address, confirmation);
+    this.#formerHosts.delete(address);
     this.#nodes.delete(address);
     this.#nodes.set(address, node);
     for (const oldest of this.#nodes.keys()) {
       if (this.#nodes.size <= maxAddresses) break;
-      this.#nodes.delete(oldest);
-      this.#confirmations.delete(oldest);
+      this.#drop(oldest);
     }
   }
 
   forget(node: NodeId): void {
-    for (const [address, known] of this.#nodes) if (known === node) this.#nodes.delete(address);
+    for (const [address, known] of this.#nodes) if (known === node) this.#drop(address);
+  }
+
+  #drop(address: string): void {
+    for (const known of [this.#nodes, this.#confirmations, this.#used]) known.delete(address);
   }
 }
 
