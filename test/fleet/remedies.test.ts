@@ -35,7 +35,7 @@ it('on a host, the remedies and the advice leave nothing to do', async () => {
   node.restart();
   await fleet.run('15s');
   expect((await starling('doctor')).output).toContain('\nNo gap so far, but a node has just started');
-  await fleet.run('3m');
+  await fleet.run('4m');
   const [, , name = '', url] = argumentsOf(stepsIn(output)[1] ?? '');
   await fleet.apply({ checks: { [name]: url } });
   expect((await starling('doctor')).output).toMatch(nothingLeft);
@@ -73,6 +73,6 @@ it('on Kubernetes, each edit of the policy is one helm upgrade, whose check clos
   const policy = '{"checks":{"shop.example-public":"http://shop.example"}}';
   expect(stepsIn(output)).toEqual([`${upgrade} 'policy=${policy}'`]);
   for (const { files } of fleet.machines) files.write(policyFile, policy);
-  await fleet.run('1m');
+  await fleet.run('2m');
   expect((await starling('doctor')).output).toMatch(nothingLeft);
 });

@@ -50,7 +50,7 @@ it.runIf(canRun)('the printed remedies leave no gap', async () => {
   site.unit(2, 'chat', [process.execPath, '-e', chat]).start();
   await engine.run('docker compose up -d');
   const doctor = () => engine.run('docker compose exec -T node starling doctor 2>&1 || true');
-  const poll = { timeout: 240_000, interval: 5_000 };
+  const poll = { timeout: 330_000, interval: 5_000 };
   await expect.poll(doctor, poll).toMatch(/^3 gaps\./m);
 
   const steps = stepsIn(await doctor());

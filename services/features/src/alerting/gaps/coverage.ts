@@ -54,7 +54,7 @@ export interface CoverageSources extends Pick<FeatureContext, 'network' | 'polic
 const maxListedGaps = 200;
 const maxGapsInLine = 12;
 /** Within this time, a node has found its sites, and has seen whether their routers count its probes. */
-const firstLookMs = 180_000;
+const firstLookMs = 240_000;
 
 /** The coverage at one moment. Nothing is kept, so a node that nobody asks computes nothing. */
 export class Coverage {

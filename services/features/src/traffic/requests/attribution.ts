@@ -181,7 +181,8 @@ export class KnownSites {
   /** A check of the policy replaces the entrance with the same target. */
   #ofHosts(router: Router, hosts: readonly string[]): Attribution | null {
     const wanted = new Set(hosts);
-    const entrances = this.#entrancesOf(router).filter((one) => wanted.has(isBare(one) ? '' : hostOf(one.name)));
+    const isNameless = (entrance: Entrance): boolean => isBare(entrance) || isPublishedPort(entrance, router);
+    const entrances = this.#entrancesOf(router).filter((one) => wanted.has(isNameless(one) ? '' : hostOf(one.name)));
     if (entrances.length > 0) return attributionOf(entrances.map(({ name }) => name));
     const declared = hosts.filter((host) => isHostName(host.replace(/^\*\./, '')) && withoutAddresses(host) === host);
     if (declared.length === 0 || declared.some((host) => this.#leftOut.includes(host))) return null;

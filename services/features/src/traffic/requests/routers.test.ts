@@ -227,4 +227,6 @@ it('the backends of the routers of two Compose projects stay apart, each with th
     { name: 'blog/web', sites: ['blog-proxy:8001'] },
     { name: 'shop/web', sites: ['shop-proxy:8002'] },
   ]);
+  const ofDefaultSites = routers.map((router) => known.attribute(router, { hosts: [''] })?.sites);
+  expect(ofDefaultSites).toEqual([['blog-proxy:8001'], ['shop-proxy:8002']]);
 });
