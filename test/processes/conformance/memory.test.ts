@@ -135,7 +135,7 @@ async function connectAttacker(address: string): Promise<{ client: RawClient; at
   client.flush();
   const secret = /CLIENT_TRAFFIC_SECRET_0 \S+ (\S+)/.exec(readFileSync(keyLog, 'utf8'))?.[1] ?? '';
   const keys = keysOf(Buffer.from(secret, 'hex'));
-  const destination = client.last().subarray(1, 21);
+  const destination = client.last().subarray(1, 1 + transportLimits.connectionIdBytes);
   let [offset, packetNumber] = [100_000, 1_000];
   const attack = () => {
     const { frames, end } = gappedCryptoFrames(offset, payloadBytes);

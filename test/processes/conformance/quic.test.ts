@@ -170,7 +170,7 @@ describe('packets with the connection id of a peer and random content', () => {
     await eventually('the client is admitted', () => honest.listener.opened.length === 1);
     client.native.sendAckEliciting();
     client.flush();
-    const header = Buffer.from([0x43, ...client.last().subarray(1, 21)]);
+    const header = Buffer.from([0x43, ...client.last().subarray(1, 1 + transportLimits.connectionIdBytes)]);
     const forge = (count: number) => {
       for (let i = 0; i < count; i++) client.send(Buffer.concat([header, randomBytes(1_200 - header.length)]));
     };

@@ -86,7 +86,11 @@ export const transportLimits = {
   /** Minima of RFC 9000 for what a client sends. */
   minInitialBytes: 1_200,
   minDestinationIdBytes: 8,
-  connectionIdBytes: 20,
+  /**
+   * Every packet carries this id, and most packets of an idle node carry little else. Each end chooses the length of its own
+   * ids: releases up to 0.7.0 use 20 bytes. The id of a Retry must have at least `minDestinationIdBytes`.
+   */
+  connectionIdBytes: 8,
   /** Flow control windows. */
   connectionWindowBytes: 262_144,
   streamWindowBytes: 131_072,
