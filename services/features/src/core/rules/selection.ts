@@ -1,7 +1,7 @@
 /** Selects the series that a rule evaluates. */
 import { withoutTag } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
-import { quoteLabel } from '../../platform/foreign-text/labels.js';
+import { labelWithoutSecrets, quoteLabel } from '../../platform/foreign-text/labels.js';
 import { writtenLabelsOf } from '../masked-labels.js';
 import { selectingValuesOf } from '../series.js';
 import type { AttributeFilter, Rule } from './rules.js';
@@ -42,12 +42,13 @@ export function fits(filter: AttributeFilter, attributes: Attributes, fitsUnknow
     if (patterns.includes(published)) return true;
     const value = withoutTag(published);
     if (value !== published) {
-      // Only a whole text matches behind a mask. With wildcards, a policy could read a password letter by letter.
+      // Only a whole text matches a masked secret. With wildcards, a policy could read a password letter by letter.
       const written = writtenLabelsOf(attributes);
+      const text = written && attributeOf(written, key);
       const isWritten = (pattern: string): boolean =>
-        written === undefined
+        text === undefined
           ? fitsUnknown && quoteLabel(key, pattern) === value
-          : attributeOf(written, key) === pattern;
+          : text === pattern || fitsPattern(pattern, labelWithoutSecrets(key, text));
       if (patterns.some(isWritten)) return true;
     }
     // Accept a trailing slash in a mount point: shell completion adds the slash, but the kernel omits it.

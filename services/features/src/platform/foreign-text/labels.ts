@@ -20,13 +20,24 @@ const methodName =
 const diskName = /^(?:nvme\d{1,2}n|mmcblk|md|loop)\d{1,3}(?:p\d{1,3})?$/;
 
 export function quoteLabel(name: string, value: string): string {
+  return maskLabel(name, value, () => gap);
+}
+
+/** Returns the text that a wildcard may match. It keeps a name such as `rabbit@mq1.example.com`, which is no secret. */
+export function labelWithoutSecrets(name: string, value: string): string {
+  return maskLabel(name, value, (address) => address);
+}
+
+function maskLabel(name: string, value: string, quoteMailAddress: (address: string) => string): string {
   if (secretName.test(name)) return gap;
   const masked = withoutAddresses(value).replace(credentials, `${gap}@`).replace(secretSetting, gap);
-  return masked.replace(mailAddress, gap).replace(pathWithQuery, (_, path: string, query: string | undefined) => {
-    // The template of a route has signs that no real path has, as in `/users/{id}`. So each word is judged alone.
-    const words = path.replace(/[\w.-]+/g, (word) =>
-      methodName.test(word) || diskName.test(word) ? word : quoteSitePath(word),
-    );
-    return query === undefined ? words : `${words}?${gap}`;
-  });
+  return masked
+    .replace(mailAddress, quoteMailAddress)
+    .replace(pathWithQuery, (_, path: string, query: string | undefined) => {
+      // The template of a route has signs that no real path has, as in `/users/{id}`. So each word is judged alone.
+      const words = path.replace(/[\w.-]+/g, (word) =>
+        methodName.test(word) || diskName.test(word) ? word : quoteSitePath(word),
+      );
+      return query === undefined ? words : `${words}?${gap}`;
+    });
 }

@@ -328,6 +328,14 @@ it('a wildcard cannot read a masked text, and a mistyped pattern matches no stor
     expect(findUnusedPatterns({ url }, series)).toEqual(['url=pg://shop:h*', 'url=pq://*']);
 });
 
+it('a wildcard still selects a masked name that looks like a mail address', async () => {
+  pages = { a: 'up{broker="rabbit@mq1.example.com"} 1\n' };
+  await rounds([target('a')]);
+  const metrics = applications.readings().map(({ metric }) => metric);
+  expect(JSON.stringify(metrics)).not.toContain('mq1');
+  expect(findUnusedPatterns({ broker: ['rabbit@*', 'hare@*'] }, metrics)).toEqual(['broker=hare@*']);
+});
+
 it('an untyped series that keeps rising also gets a rate', async () => {
   for (let round = 0; round < 7; round++) {
     pages = { a: `# TYPE queries untyped\nqueries ${1e9 + 750 * round}\n# TYPE busy untyped\nbusy ${round % 3}\n` };
