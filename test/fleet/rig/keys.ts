@@ -1,17 +1,16 @@
 /** Ed25519 keys that follow from the seed of a fleet, so that a run can be repeated. */
-import { createPrivateKey, createPublicKey, sign } from 'node:crypto';
+import { createPublicKey, sign } from 'node:crypto';
 import type { Random } from '@starling/gossip';
 import type { ToyKey } from '../../protocol/simulator/src/toy-crypto.js';
+import { keyOfSeed } from '../../support/seeded-key.js';
 
 export interface Key extends ToyKey {
   readonly sign: (message: Uint8Array) => Uint8Array;
 }
 
-const pkcs8Prefix = Buffer.from('302e020100300506032b657004220420', 'hex');
-
 export function createKey(random: Random): Key {
   const bytes = (): Uint8Array => Uint8Array.from({ length: 32 }, () => Math.floor(256 * random()));
-  const key = createPrivateKey({ key: Buffer.concat([pkcs8Prefix, bytes()]), format: 'der', type: 'pkcs8' });
+  const key = keyOfSeed(bytes());
   const publicKey = createPublicKey(key).export({ format: 'der', type: 'spki' }).subarray(-32);
   return { id: publicKey.toString('hex'), publicKey, leaf: bytes(), sign: (message) => sign(null, message, key) };
 }

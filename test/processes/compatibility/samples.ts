@@ -4,7 +4,7 @@
  *
  *     npx vitest run --project compatibility test/processes/compatibility/samples.test.ts --update
  */
-import { createPrivateKey, sign } from 'node:crypto';
+import { sign } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -74,6 +74,7 @@ import { removedMachinesFile } from '../../../services/features/src/past/series/
 import { lossesFile } from '../../../services/features/src/past/series/store/losses.js';
 import { workloadChangesFile } from '../../../services/features/src/kubernetes/workloads/lasting-changes.js';
 import { usualSharesFile } from '../../../services/features/src/traffic/requests/usual-shares.js';
+import { keyOfSeed } from '../../support/seeded-key.js';
 import { storedIncidents } from './incidents-sample.js';
 import { keptEvidence, note } from './report-samples.js';
 import { seriesLosses, seriesSample } from './series-sample.js';
@@ -213,12 +214,7 @@ function replicaSample(
   describe: (entry: ReplicatedEntry) => unknown,
   expected: unknown,
 ): Sample {
-  const pkcs8Prefix = Buffer.from('302e020100300506032b657004220420', 'hex');
-  const key = createPrivateKey({
-    format: 'der',
-    type: 'pkcs8',
-    key: Buffer.concat([pkcs8Prefix, Buffer.alloc(32, 1)]),
-  });
+  const key = keyOfSeed(Buffer.alloc(32, 1));
   const signer = { id: operatorIdOf(key), sign: (message: Uint8Array) => sign(null, message, key) };
   const withReplica = async (file: StoredFile, use: (replica: Replica) => unknown): Promise<unknown> => {
     const { scheduler } = new VirtualTime();

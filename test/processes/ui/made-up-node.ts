@@ -1,5 +1,5 @@
 /** A made-up node, which publishes the state of its machine like a real one: judged by the default rules, and signed. */
-import { createHash, createPrivateKey, type KeyObject, sign } from 'node:crypto';
+import { createHash, type KeyObject, sign } from 'node:crypto';
 import {
   appendSignature,
   type BundleRecord,
@@ -25,6 +25,7 @@ import { defaultRules } from '../../../services/features/src/core/rules/rules.js
 import { TimeLeft } from '../../../services/features/src/host/forecasts/time-left.js';
 import type { NodeProof } from '../../../services/node/src/network-reader.js';
 import { gauge, type Reading, rounding } from '../../../services/features/src/host/metrics/reading.js';
+import { keyOfSeed } from '../../support/seeded-key.js';
 import { fastMetrics, Machine } from './made-up-machine.js';
 
 /** Neighbours in this list are in different regions. */
@@ -102,8 +103,7 @@ export class MadeUpNode {
     this.#options = options;
     this.#clusterTag = clusterTagOf(cluster);
     const secret = createHash('sha256').update(`${seed} ${index}`).digest();
-    const pkcs8Prefix = Buffer.from('302e020100300506032b657004220420', 'hex');
-    this.#key = createPrivateKey({ format: 'der', type: 'pkcs8', key: Buffer.concat([pkcs8Prefix, secret]) });
+    this.#key = keyOfSeed(secret);
     this.id = Buffer.from(this.#key.export({ format: 'jwk' }).x ?? '', 'base64url').toString('hex');
     this.name = identity?.name ?? `${pool}-${zone}-${String(Math.floor(row / pools.length) + 1).padStart(2, '0')}`;
     this.version = identity !== undefined || row % 5 === 0 ? newVersion : '0.1.0';

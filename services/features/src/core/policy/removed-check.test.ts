@@ -41,7 +41,8 @@ it.each([
 ])(
   'with the checks %j in the policy, an outage that ends without votes stays an outage, and is %s',
   (names, outcome) => {
-    const now = { monotonicMs: 0, wallMs: 1_000_000 };
+    // In the first half minute of a node, such an end waits for further probes.
+    const now = { monotonicMs: 60_000, wallMs: 1_000_000 };
     const log = new IncidentLog(now, () => undefined);
     const tracker = new ProblemTracker(now, () => 0);
     const policy = { checks: names.map((name) => ({ name })) };
