@@ -464,7 +464,7 @@ function readyAt(incident: Incident, exceptions: ExceptionSwitch): number {
   for (const victim of victims) {
     if (victim.pending === null) continue;
     const { status, sinceMs } = victim.pending;
-    const delayMs = status === 'ended' ? Math.max(notificationTimes.victimEndMs, endDelayOf(victim)) : 0;
+    const delayMs = status === 'ended' ? Math.max(notificationTimes.victimEndMs, victim.endDelayMs) : 0;
     readyMs = Math.min(readyMs, sinceMs + delayMs);
   }
   return readyMs;
@@ -473,7 +473,7 @@ function readyAt(incident: Incident, exceptions: ExceptionSwitch): number {
 function causeReadyAt({ cause, victims }: Incident, exceptions: ExceptionSwitch): number {
   if (cause.pending === null) return Number.POSITIVE_INFINITY;
   const { status, sinceMs } = cause.pending;
-  if (status === 'ended') return sinceMs + endDelayOf(cause);
+  if (status === 'ended') return sinceMs + cause.endDelayMs;
   if (isAboutNewVictims(cause)) return sinceMs + notificationTimes.newHarmMs;
   if (cause.isTold) return sinceMs;
   // The hold counts from the first victim that fails, so that a chain of ever deeper causes cannot prolong the hold.
@@ -486,10 +486,6 @@ function causeReadyAt({ cause, victims }: Incident, exceptions: ExceptionSwitch)
 
 function isAboutNewVictims({ pending }: ProblemNews): boolean {
   return pending?.isUpdate === true && (pending.reason === 'new-harm' || pending.reason === 'new-cause');
-}
-
-function endDelayOf({ problem, flapping }: ProblemNews): number {
-  return problem.state === 'inhibited' || problem.end?.outcome === 'resolved' ? flapping.endDelayMs : 0;
 }
 
 function maxWaitOf({ cause, victims }: Incident, exceptions: ExceptionSwitch): number {

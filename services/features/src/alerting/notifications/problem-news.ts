@@ -22,6 +22,8 @@ import { type KeyChange, keyOf, problemIdOf, type ToldCounts } from './told-coun
 
 /** Another node may see a problem, and notify about it, earlier than this node. This is the largest expected lead. */
 export const maxLagMs = 300_000;
+/** A probe sees a repair up to this long before the repaired machine does, so the end of a muted cause waits for that word. */
+const repairNoticeMs = 60_000;
 
 const comparedCounters = [
   'begun',
@@ -171,6 +173,12 @@ export class ProblemNews {
 
   get isAlerting(): boolean {
     return this.problem.state === 'firing' && this.finding.isQuiet !== true && !this.isSilenced;
+  }
+
+  get endDelayMs(): number {
+    const { state, end } = this.problem;
+    if (state === 'firing' && this.#isMuted) return repairNoticeMs;
+    return state === 'inhibited' || end?.outcome === 'resolved' ? this.flapping.endDelayMs : 0;
   }
 
   /** Which occurrence of the problem the last message was about, counted from 1. */
