@@ -138,9 +138,9 @@ const causeUnseen = expect.stringMatching(/^Critical: shop is down.*its cause ca
 
 // The nodes of an earlier release have stored no usual waits, so their successors do not find the cause again.
 it.each([
-  ['a restart', true, [], [resolved]],
-  ['an upgrade', false, [causeUnseen], [resolved, resolved]],
-])('a locked database is not resolved by %s of the nodes', async (_, hasStoredWaits, atRestart, atRecovery) => {
+  ['a restart', true, []],
+  ['an upgrade', false, [causeUnseen]],
+])('a locked database is not resolved by %s of the nodes', async (_, hasStoredWaits, atRestart) => {
   const fleet = await startShop();
   const database = fleet.machine('db-1').service('postgresql');
   database.isBlocked = true;
@@ -156,7 +156,7 @@ it.each([
   expect(fleet.takeTexts(), fleet.describe()).toEqual(atRestart);
   database.isBlocked = false;
   await fleet.run('2m');
-  expect(fleet.takeTexts(), fleet.describe()).toEqual(atRecovery);
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([resolved]);
 });
 
 it.each(['db-1', 'app-1'])('a hang without a check is not resolved by a restart of the node of %s', async (name) => {
