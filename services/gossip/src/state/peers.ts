@@ -23,8 +23,7 @@ export interface CatchUp {
 export class PeerConnection {
   readonly connection: ConnectionId;
   readonly direction: 'dialled' | 'accepted';
-  /** Empty once the connection has closed. */
-  address: Address;
+  readonly address: Address;
   readonly localFingerprint: Uint8Array;
   readonly peerFingerprint: Uint8Array;
   readonly maxDatagramBytes: number;
