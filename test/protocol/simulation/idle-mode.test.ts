@@ -210,10 +210,13 @@ describe('An idle network', () => {
     act(() => world.crash(node));
     run(100);
     act(() => world.start(node));
-    const first = run(4_000);
+    const stored = run(2_000);
+    expect(new Set(stored.filter((one) => one.node === node).map(({ origin }) => origin)).size).toBe(24);
+    // New samples answer the roll call that follows when the former peers give up their old connections.
+    const first = [...stored, ...run(6_000)];
     const fresh = first.filter((one) => one.node === node && one.ageMs < 3_000);
     expect(new Set(fresh.map(({ origin }) => origin)).size).toBe(24);
-    const own = [...first, ...run(56_000)].filter((one) => one.node !== node && one.origin === one.node.key.id);
+    const own = [...first, ...run(52_000)].filter((one) => one.node !== node && one.origin === one.node.key.id);
     expect(own.length / 23).toBeLessThanOrEqual(9);
   });
 

@@ -1,11 +1,12 @@
 /** A seed sees the address of every node that joins through it, and must not keep these addresses (SECURITY.md). */
-import { type Address, limits } from '@starling/gossip';
+import type { Address } from '@starling/gossip';
 import { expect, it } from 'vitest';
+import { reachableStrings } from '../../support/reachable-strings.js';
 import { formFromSeeds } from '../simulator/src/plans/joining.js';
 import { Run } from '../simulator/src/run.js';
 import { planOf } from './plan-of.js';
 
-it('a seed that has seen most addresses keeps no more of them than any node may', () => {
+it('a seed that has seen most addresses keeps no more of them than other nodes do', async () => {
   const nodes = 40;
   const run = new Run({ plan: planOf('collector'), seed: 1, nodes, seconds: 0 });
   const seen = new Set<Address>();
@@ -16,12 +17,18 @@ it('a seed that has seen most addresses keeps no more of them than any node may'
   });
   formFromSeeds(run, nodes, false);
   run.advance(60);
-  const seed = run.world.nodes[0]?.engine;
-  const { connections, targetDegree = 0, addresses } = seed?.statistics() ?? {};
-  const otherSeeds = 2;
   expect(seen.size).toBeGreaterThan(0.8 * nodes);
-  expect(connections).toBeLessThanOrEqual(targetDegree + limits.surplusConnections);
-  expect(addresses).toBeLessThanOrEqual(otherSeeds + limits.maxLearnedAddresses);
-  // A node writes exactly these peers to its file of addresses.
-  expect(seed?.rememberedPeers().length).toBeLessThanOrEqual(limits.maxRememberedPeers);
+
+  const [seed, , , ...others] = run.world.nodes.map(({ engine }) => engine!);
+  // A node writes exactly its remembered peers to its file of addresses. event-log.test.ts covers the log.
+  const [bestConnected] = others.sort((a, b) => b.rememberedPeers().length - a.rememberedPeers().length);
+  expect(seed!.rememberedPeers().length).toBeLessThanOrEqual(bestConnected!.rememberedPeers().length);
+  const inSeed = await countAddressesInMemory(seed!);
+  expect(inSeed).toBeGreaterThanOrEqual(seed!.statistics().connections);
+  expect(inSeed).toBeLessThanOrEqual(await countAddressesInMemory(bestConnected!));
 });
+
+async function countAddressesInMemory(engine: object): Promise<number> {
+  const strings = [...(await reachableStrings(engine))];
+  return new Set(strings.flatMap((text) => text.match(/\d+\.\d+\.\d+\.\d+/g) ?? [])).size;
+}

@@ -143,6 +143,16 @@ export class AddressBook {
     this.#learned.set(address, { ...entry, nodeId, expiresAtMs: nowMs + limits.learnedAddressMs });
   }
 
+  /** Drops the address of a former peer, and gives its place among the remembered peers to a connected peer. */
+  forgetPeer(address: Address): void {
+    // In a small network, every node may know all addresses.
+    if (this.#context.presentCount <= limits.maxRememberedPeers) return;
+    this.#rememberedEntries.delete(address);
+    this.#learned.delete(address);
+    this.remembered.removeAddress(address);
+    for (const peer of this.#context.peers.connected()) this.remembered.add({ address: peer.address, nodeId: peer.id });
+  }
+
   /** Drops the addresses of former peers that left, or that did not return within `learnedAddressMs`. */
   forgetDeparted(): void {
     const { nowMs, origins } = this.#context;

@@ -220,6 +220,8 @@ export class ConnectionManager {
       ...(isLost && { isLost }),
     });
     this.#listener.onPeerDown(peer, isLost);
+    // Origins may refer to a closed connection for a long time, and must not keep its address in memory.
+    peer.address = '';
   }
 
   /** A node without peers must be able to say why it has none. A seed that is this node itself is no failure. */

@@ -246,8 +246,12 @@ export class Overlay {
     const minAgeMs = surplus > this.target ? limits.crowdedMinAgeMs : limits.surplusMinAgeMs;
     const candidates = this.#unprotectedPeers().filter((peer) => nowMs - peer.openedAtMs >= minAgeMs);
     const far = candidates.filter(({ id }) => zone.isFar(id));
-    for (const peer of pickMany(config.random, far.length > 0 ? far : candidates, Math.ceil(surplus / 4)))
+    for (const peer of pickMany(config.random, far.length > 0 ? far : candidates, Math.ceil(surplus / 4))) {
+      const { address } = peer;
       this.#connections.close(peer, peerCloseCodes.surplus, 'more connections than wanted');
+      // A seed sheds most nodes that join through it, and must not keep their addresses. Such a node can dial again.
+      if (peer.direction === 'accepted') this.addresses.forgetPeer(address);
+    }
   }
 
   /**

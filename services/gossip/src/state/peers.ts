@@ -23,7 +23,8 @@ export interface CatchUp {
 export class PeerConnection {
   readonly connection: ConnectionId;
   readonly direction: 'dialled' | 'accepted';
-  readonly address: Address;
+  /** Empty once the connection has closed. */
+  address: Address;
   readonly localFingerprint: Uint8Array;
   readonly peerFingerprint: Uint8Array;
   readonly maxDatagramBytes: number;
