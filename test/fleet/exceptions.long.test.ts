@@ -10,6 +10,7 @@ import { hosts } from './rig/layouts.js';
 import type { ServiceSpec } from './rig/service.js';
 import { clusterScenarioOf } from './search/cluster/generator.js';
 import { expectRightAnswers } from './search/expect.js';
+import { scenarioOf } from './search/generator.js';
 
 const app: ServiceSpec = { name: 'app', ports: [80], calls: ['host-3:5432'] };
 const database: ServiceSpec = { name: 'postgresql', ports: [5_432] };
@@ -115,4 +116,9 @@ it('a closed port that was told as a suspicion sends nothing when its rule fires
 it('the loss of one of two machines with cluster DNS puts no other workload at risk', async () => {
   const steps = [{ at: 5, act: 'power-cut', on: 'node-1' }] as const;
   expect(await expectRightAnswers({ ...clusterScenarioOf(611_020), steps, end: 100 })).not.toEqual([]);
+});
+
+it('a message that stalls have delayed lists no victim whose link was refuted meanwhile', async () => {
+  const texts = await expectRightAnswers({ ...scenarioOf(920_091), circumstance: 'early' });
+  expect(texts.join('\n')).toContain('Critical: shop is down');
 });

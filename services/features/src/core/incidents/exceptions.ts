@@ -44,6 +44,18 @@ export const latenessExplainsNothing: Exception<Problem> = {
     state === 'ended' && cause === null && hasVictims && isLateness(finding),
 };
 
+export const refutedLinkEndsAtOnce: Exception<{ readonly victim: Problem; readonly causeAgeMs: number }> = {
+  name: 'refuted-link-ends-at-once',
+  reason:
+    'A full disk seemed to explain the shop for some seconds, and is now ruled out, so the first message about the disk does not list the shop.',
+  mends: 'Story: a message that stalls have delayed lists no victim whose link was refuted meanwhile',
+  applies: ({ victim: { state, finding, cause }, causeAgeMs }) =>
+    causeAgeMs < announcedMs &&
+    state === 'firing' &&
+    finding.isQuiet !== true &&
+    finding.notBlamed?.some(({ key }) => key === cause?.finding.key) === true,
+};
+
 interface Takeover {
   readonly former: Problem;
   /** How long the new cause has been an incident; null if it does not alert. */
@@ -97,5 +109,6 @@ export const trackerExceptions: readonly NamedException[] = [
   silenceOutlastsCause,
   muteOutlastsReboot,
   latenessExplainsNothing,
+  refutedLinkEndsAtOnce,
   ...idExceptions,
 ];

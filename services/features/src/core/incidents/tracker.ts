@@ -20,6 +20,7 @@ import {
   latenessExplainsNothing,
   muteOutlastsReboot,
   pausedVictimStaysQuiet,
+  refutedLinkEndsAtOnce,
   restartContinuesIncident,
   silenceOutlastsCause,
 } from './exceptions.js';
@@ -364,8 +365,10 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
       if (problem.cause === null || problem.state === 'ended') continue;
       const root = rootOf(problem);
       const isLinked = problem.state === 'firing' ? causeOf(problem) !== undefined : root.state !== 'ended';
+      const causeAgeMs = this.#now.wallMs - root.startMs;
       if (isLinked) problem.linkedAtMs = nowMs;
       else if (nowMs - problem.linkedAtMs >= recoveryMsOf(problem)) formerRoots.add(this.#outlast(problem));
+      else if (holds(refutedLinkEndsAtOnce, { victim: problem, causeAgeMs }, this.#exceptions)) this.#release(problem);
     }
     for (const victim of problems) {
       const cause = causeOf(victim);
