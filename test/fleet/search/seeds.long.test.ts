@@ -95,3 +95,10 @@ it('a restarted node takes the old pass of a dead prober for no recovery', async
   expect(chat).toContain('Critical: shop is down');
   expect(chat).not.toContain('Began and ended');
 });
+
+it('the errors of a front end do not link its site to an optional service that the site has outlived', async () => {
+  const { messages } = await play({ ...clusterScenarioOf(931_009), circumstance: 'twice' });
+  const chat = messages.map(({ text }) => text).join('\n');
+  expect(chat).toContain('shop is down, probably because shop/checkout');
+  expect(chat).not.toContain('shop is down, probably because shop/ads');
+});

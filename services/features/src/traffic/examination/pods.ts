@@ -108,15 +108,29 @@ export function podReportsOf(view: FinderView): Map<SubjectId, PodReport & { rea
   return reports;
 }
 
+/** A suspect worked for as long as its symptoms did. Returns that Unix time for each subject below a probed symptom. */
+function lastPassesBelow(symptoms: readonly Finding[], graph: Graph): Map<SubjectId, number> {
+  const lastPasses = new Map<SubjectId, number>();
+  for (const { about = '' } of symptoms) {
+    const workedAtMs = graph.workedAtMs(about) ?? Infinity;
+    if (!Number.isFinite(workedAtMs)) continue;
+    for (const { id } of subjectsBelow(about, graph))
+      lastPasses.set(id, Math.min(workedAtMs, lastPasses.get(id) ?? Infinity));
+  }
+  return lastPasses;
+}
+
 export function withPodErrors(findings: readonly Finding[], view: FinderView, graph?: Graph): readonly Finding[] {
   if (findings.length === 0) return findings;
   const reports = podReportsOf(view);
   if (graph === undefined || reports.size === 0) return findings;
   const dead = new Set(findings.filter(isDead).map(({ about }) => about));
+  const lastPasses = lastPassesBelow(findings.filter(isSymptom), graph);
   // The rules of causes make a workload with errors the victim of any such workload below it.
   const suspects = [...reports].flatMap(([about, { workload, node, sinceMs, errors, logSource }]) => {
     const [error] = errors;
     if (error === undefined || error.perMinute === 0 || dead.has(about)) return [];
+    const workedAtMs = lastPasses.get(about);
     const draft: FindingDraft = {
       subject: { type: 'network', nodes: [], name: workload },
       id: `examined:workload:${workload}`,
@@ -126,7 +140,13 @@ export function withPodErrors(findings: readonly Finding[], view: FinderView, gr
       text: `${workload} logs new errors, ${formatCount(error.perMinute)} a minute: "${error.text}" (on ${view.nameOf(node)})`,
       statement: { subject: workload, ...wordsOfErrors(error), remark: `the line is from ${view.nameOf(node)}` },
       since: new Date(view.localTime(node, sinceMs)).toISOString(),
-      evidence: { workload, line: error.text, linesPerMinute: error.perMinute, ...(logSource && { logSource }) },
+      evidence: {
+        workload,
+        line: error.text,
+        linesPerMinute: error.perMinute,
+        ...(logSource && { logSource }),
+        ...(workedAtMs !== undefined && { workedAtMs }),
+      },
       suspicion: 'early',
     };
     return completeFinding(draft, view);
