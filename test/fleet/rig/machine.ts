@@ -150,6 +150,10 @@ export class Machine {
     return this.#register(new Service(this, spec));
   }
 
+  writeUnitFiles(service: Pick<Service, 'unit' | 'spec'>): void {
+    for (const path of unitFilesOf(service)) if (!this.files.has(path)) this.files.write(path, '');
+  }
+
   uninstall(name: string): void {
     const service = this.service(name);
     service.stop();
@@ -274,7 +278,7 @@ export class Machine {
 
   #register<Kind extends Service>(service: Kind): Kind {
     this.services.set(service.spec.name, service);
-    for (const path of unitFilesOf(service)) this.files.write(path, '');
+    this.writeUnitFiles(service);
     return service;
   }
 
@@ -283,7 +287,10 @@ export class Machine {
   }
 }
 
-function unitFilesOf({ unit, spec: { name, startedBy = 'boot', lacksUnit } }: Service): string[] {
+function unitFilesOf({
+  unit,
+  spec: { name, startedBy = 'boot', lacksUnit },
+}: Pick<Service, 'unit' | 'spec'>): string[] {
   if (lacksUnit === true) return [];
   return {
     boot: [`/lib/systemd/system/${unit}`, `/etc/systemd/system/multi-user.target.wants/${unit}`],

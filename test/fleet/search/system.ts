@@ -175,10 +175,11 @@ export function fleetSpecOf({ parts, hosts, services, checks }: System, seed: nu
         services.map(({ id }) => id),
         parts,
       );
-    // The idle colour is installed after the boot, so that it does not run.
-    for (const spec of services)
-      if (spec.host === machine.name && spec.name === 'green')
-        machine.timeline.after('20s', () => machine.install(spec));
+    // The idle colour is installed after the boot, so that it does not run. Its files come first, or they would be a change.
+    for (const spec of services.filter(({ host, name }) => host === machine.name && name === 'green')) {
+      machine.writeUnitFiles({ unit: 'green.service', spec });
+      machine.timeline.after('20s', () => machine.install(spec));
+    }
   };
   const urlOf = (id: string): string => {
     if (id === 'host-1/nginx') return 'http://shop.example/';
