@@ -14,6 +14,8 @@ const file: StateDeclaration<unknown> = {
 const hashes = (count: number): string[] =>
   Array.from({ length: count }, (_, i) => createHash('sha256').update(String(i)).digest('hex'));
 
+const onAsked = vi.fn();
+
 /** Resolves to the copies that a new node adopts in its first round, and to the warnings of all nodes. */
 async function join(
   ...peers: { value: unknown; isFirstRun?: boolean }[]
@@ -30,6 +32,7 @@ async function join(
   const emit = (to: Handover | undefined, event: object): void => void to?.onEvent(event as EngineEvent);
   const joiner: Handover = start(true, {
     ask: ({ ticket, nodes, payload }) => {
+      onAsked(nodes);
       for (const id of nodes) emit(others[Number(id)], { type: 'question-received', question: ticket, payload });
       emit(joiner, { type: 'question-ended', ticket });
     },
@@ -54,6 +57,17 @@ it('a new node gets copies of many pages whole', async () => {
     copies: [hashes(5_000), ['a']],
     warnings: 0,
   });
+});
+
+it('a new node asks each peer alone, and no further peer once it has three settled copies', async () => {
+  onAsked.mockClear();
+  await join(...Array.from({ length: 6 }, () => ({ value: ['a'] })));
+  expect(onAsked.mock.calls).toEqual([[['0']], [['1']], [['2']]]);
+});
+
+it('a new node asks further peers if its first peers are new', async () => {
+  const newPeer = { value: [], isFirstRun: true };
+  expect((await join(newPeer, newPeer, newPeer, { value: ['a'] })).copies).toEqual([['a']]);
 });
 
 it('the copy of a new peer counts only if all peers are new', async () => {

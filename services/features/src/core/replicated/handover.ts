@@ -35,6 +35,8 @@ interface SharedState {
   answers: readonly Uint8Array[] | null;
 }
 
+type PageOfPeer = readonly [NodeId, Page];
+
 /** The pause before each round. The later rounds make up for lost answers, and for first peers that were new themselves. */
 const roundPausesMs = [2_000, 20_000, 120_000] as const;
 const askedPeers = 6;
@@ -140,8 +142,11 @@ export class Handover {
   async #fetchCopies(name: string): Promise<Map<NodeId, [Page, ...Page[]]>> {
     // The latest peers are asked, since the first peer of every node is a seed.
     const peers = [...new Set(this.#peersByConnection.values())].slice(-askedPeers);
-    const offers = [...(await this.#ask(peers, { name, page: 0 }))];
-    const settled = offers.filter(([, { isSettled }]) => isSettled);
+    const offers = await this.#askEach(peers.slice(0, maxCopies), { name, page: 0 });
+    const isSettled = ([, page]: PageOfPeer): boolean => page.isSettled;
+    if (offers.filter(isSettled).length < maxCopies)
+      offers.push(...(await this.#askEach(peers.slice(maxCopies), { name, page: 0 })));
+    const settled = offers.filter(isSettled);
     const chosen = (settled.length > 0 ? settled : offers).slice(0, maxCopies);
     const copies = new Map<NodeId, [Page, ...Page[]]>(chosen.map(([peer, first]) => [peer, [first]]));
     for (let page = 1; ; page++) {
@@ -149,21 +154,27 @@ export class Handover {
         pages.length === page && page < pages[0].pageCount ? peer : [],
       );
       if (unfinished.length === 0) return copies;
-      for (const [peer, next] of await this.#ask(unfinished, { name, page })) copies.get(peer)?.push(next);
+      for (const [peer, next] of await this.#askEach(unfinished, { name, page })) copies.get(peer)?.push(next);
     }
   }
 
-  #ask(nodes: readonly NodeId[], question: PageQuestion): Promise<ReadonlyMap<NodeId, Page>> {
+  /** Each peer gets a question of its own, because a peer floods the network with a question that names other nodes too. */
+  async #askEach(peers: readonly NodeId[], question: PageQuestion): Promise<PageOfPeer[]> {
+    const answers = await Promise.all(peers.map((peer) => this.#ask(peer, question)));
+    return answers.flat();
+  }
+
+  #ask(peer: NodeId, question: PageQuestion): Promise<PageOfPeer[]> {
+    if (this.#isStopped) return Promise.resolve([]);
     const pages = new Map<NodeId, Page>();
-    if (nodes.length === 0 || this.#isStopped) return Promise.resolve(pages);
     const ticket = --this.#lastTicket;
     return new Promise((resolve) => {
       const onEnded = (): void => {
         this.#open.delete(ticket);
-        resolve(pages);
+        resolve([...pages]);
       };
       this.#open.set(ticket, { pages, onEnded });
-      this.#options.questions.ask({ ticket, nodes, payload: encodePageQuestion(question), timeoutMs });
+      this.#options.questions.ask({ ticket, nodes: [peer], payload: encodePageQuestion(question), timeoutMs });
     });
   }
 }
