@@ -69,6 +69,23 @@ it('the checks outlast their operator key, which can set nothing new, and each l
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Resolved: the policy no longer depends/)]);
 });
 
+it('the policy of a removed operator key cannot hide the warning about that key', async () => {
+  const fleet = await startFleet(2);
+  const policy = {
+    mutes: { hidden: { rule: 'policy-lapsed' } },
+    windows: { night: { from: '23:00', to: '02:00', timezone: 'UTC' } },
+    routes: { slack: { severity: 'critical' } },
+  };
+  await apply(fleet, 'host-1', JSON.stringify(policy));
+  await fleet.run('10s');
+  expect(await fleet.api('getPolicy')).toMatchObject({ error: null, appliedBy: 2 });
+  const newKey = createKey(fleet.random);
+  for (const { node } of fleet.machines) node.settings['STARLING_OPERATOR_KEYS'] = newKey.id;
+  await restartInTurn(fleet);
+  await fleet.run('200s');
+  expect(fleet.takeTexts()).toEqual([expect.stringContaining('the policy is signed by a removed operator key')]);
+});
+
 it('an edit that is lost in a partition is named once, and edits that a node has only missed are not', async () => {
   const fleet = await startFleet(4);
   await apply(fleet, 'host-1', checking('shop'));
