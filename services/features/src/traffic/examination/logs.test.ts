@@ -91,6 +91,14 @@ describe('the files of a service', () => {
     expect(await service.newErrors()).toBe(service.judge.obstacle);
   });
 
+  it('a file stays a loss if a rotation closes it and gives it to another user', async () => {
+    const service = await noisyService(own);
+    service.host.statuses.set(own, { uid: 105 });
+    service.host.openFile = () => Promise.reject(systemError('EACCES'));
+    for (let minute = 0; minute < 25; minute++) await service.logMinute('');
+    expect(service.judge.newObstacle).toBe('main.log is closed; let the group adm read it');
+  });
+
   it('a node with an address of its own reads the log of the program that listens at that address', async () => {
     const host = new MemoryHost();
     host.system = { ...host.system, ownAddress: '127.0.0.2' };

@@ -40,6 +40,7 @@ export class ServiceLog implements Log {
   async mark(group: string | undefined, nowMs: number): Promise<void> {
     const machine = this.#machine;
     const { ownAddress } = machine.host.system;
+    const formerFiles = this.#files;
     // The paths of a container's files mean nothing on its machine.
     if (group !== undefined && !isContainerUnit(this.#unit) && nowMs - this.#searchedAtMs >= searchIntervalMs) {
       const processes = processesIn(machine, group);
@@ -52,7 +53,11 @@ export class ServiceLog implements Log {
     // On a shared machine, the service without a unit is the program that listens at the address of this node.
     if (this.#unit === '' && this.#files.length === 0 && ownAddress !== undefined)
       this.#follow(openLogsOf(machine, await processesAt(machine, ownAddress)));
-    for (const file of this.#files) await file.mark(nowMs);
+    const dropped = formerFiles.filter((file) => !this.#files.includes(file));
+    for (const file of [...this.#files, ...dropped]) await file.mark(nowMs);
+    // The search misses a file whose folder or owner has changed. A closed file stays, so that its loss is reported.
+    const closed = dropped.find(({ obstacle }) => obstacle !== undefined);
+    if (closed !== undefined && this.#files.length === 0) this.#files = [closed];
     if (this.#files.some(({ isGone }) => isGone)) this.searchAgain();
   }
 
