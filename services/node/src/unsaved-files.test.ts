@@ -70,7 +70,7 @@ it('a write that hangs is a reading after about 90 s, and until the disk answers
   await vi.advanceTimersByTimeAsync(59_000);
   expect(await unsaved.readings()).toEqual([]);
   await vi.advanceTimersByTimeAsync(35_000);
-  expect(await unsaved.readings()).toMatchObject([{ value: 1, reason: 'a.json (the disk does not answer)' }]);
+  expect(await unsaved.readings()).toMatchObject([{ value: 1, reason: 'a.json (a write has lasted over a minute)' }]);
   disk.resume();
   await write;
   expect(await unsaved.readings()).toMatchObject([{ value: 0 }]);

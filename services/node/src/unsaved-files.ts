@@ -106,7 +106,7 @@ export class UnsavedFiles {
     const hanging = [...this.#running].flatMap(({ name, checks }) => (checks >= hang.checks ? name : []));
     const names = [...new Set([...failed, ...hanging, ...this.#otherUnsavedNames()])].sort();
     this.#hasFailed ||= names.length > 0;
-    const reason = `${names.join(', ')}${hanging.length > 0 ? ' (the disk does not answer)' : ''}`;
+    const reason = `${names.join(', ')}${hanging.length > 0 ? ' (a write has lasted over a minute)' : ''}`;
     return this.#hasFailed ? [{ metric, value: names.length, reason }] : [];
   }
 
