@@ -18,12 +18,6 @@ story(
   async ({ fleet, expectMessages }) => {
     for (const { name } of fleet.machines) expect(await intervalOf(fleet, name)).toBe(15);
 
-    // Each scrape shows a later sample, although none was due.
-    const published = (): Promise<number> => scrape(fleet, 'host-3', 'starling_records_merged_total', 'own');
-    const before = await published();
-    for (let scrapes = 0; scrapes < 5; scrapes++) await fleet.run('2s').then(published);
-    expect(await published()).toBeGreaterThan(before + 1);
-
     const disk = fleet.machine('host-2').mount('/srv');
     disk.usedBytes = disk.sizeBytes;
     await expectMessages([/\/srv on host-2 is (?:nearly )?full/], '1m');
@@ -36,6 +30,23 @@ story(
     for (let reads = 0; reads < 30; reads++) await fleet.api('listNodes').then(() => fleet.run('1s'));
     expect(await liveSamples()).toBeGreaterThan(liveBefore + 12);
     expect(await intervalOf(fleet, 'host-3')).toBe(1.5);
+  },
+);
+
+story(
+  'a scrape gets even rates and the last measurement, and publishes nothing',
+  { machines: hosts(2), warmUp: '3m' },
+  async ({ fleet }) => {
+    await fleet.until(() => fleet.machine('host-1').wallMs() % 60_000 < 3_000);
+    const pages: string[] = [];
+    while (pages.length < 7) pages.push(await fleet.run('7s').then(() => fleet.metrics('host-1')));
+    const increasesOf = (name: string, labels = ''): number[] =>
+      pages.slice(1).map((page, i) => sumOfMetric(page, name, labels) - sumOfMetric(pages[i]!, name, labels));
+
+    const cpuSeconds = increasesOf('system_cpu_time_seconds_total');
+    expect(Math.min(...cpuSeconds) / Math.max(...cpuSeconds)).toBeGreaterThan(0.99);
+    expect(increasesOf('system_uptime_seconds').filter((seconds) => seconds > 0)).toHaveLength(3);
+    expect(increasesOf('starling_records_merged_total', 'own')).toEqual([0, 0, 0, 0, 0, 0]);
   },
 );
 

@@ -93,8 +93,6 @@ export type Input =
   | { readonly type: 'network-watched' }
   /** Prometheus reads the values of other nodes, so this node wants every sample that they measure (PROTOCOL 8.18). */
   | { readonly type: 'network-scraped' }
-  /** Somebody reads the values of this node alone. They should be no older than if it were awake. */
-  | { readonly type: 'sample-wanted' }
   /** The application asks other members. Events with the same ticket bring their answers, and the end (PROTOCOL 7.10). */
   | {
       readonly type: 'question-submitted';

@@ -62,10 +62,8 @@ it('reads the slow metrics just before each sample when samples are rare', async
   rig.sampler.sample(15_000);
   for (const value of [3, 4]) {
     await vi.advanceTimersByTimeAsync(11_000);
-    expect(rig.sampler.isSlowReadingDue).toBe(true);
     rig.slow = [reading('slow', value)];
     await vi.advanceTimersByTimeAsync(4_000);
-    expect(rig.sampler.isSlowReadingDue).toBe(false);
     expect(rig.sampler.sample(15_000)).toEqual([{ type: 'sampled', values: [1], slowValues: [value] }]);
   }
 });

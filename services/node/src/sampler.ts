@@ -48,6 +48,8 @@ export class Sampler {
   #descriptor: Descriptor | null = null;
   /** The newest slow readings, until they are published. */
   #slow: readonly Reading[] | null = null;
+  #lastFast: readonly Reading[] = [];
+  #lastSlow: readonly Reading[] = [];
   #intervalsSinceSlowReading = 0;
   #isSlowReadingRequested = false;
   #isReadingSlow = false;
@@ -65,9 +67,9 @@ export class Sampler {
     this.#isSlowReadingRequested = true;
   }
 
-  /** Whether the slow metrics are at least nine intervals old. */
-  get isSlowReadingDue(): boolean {
-    return this.#options.nowMs() - this.#slowReadAtMs >= (slowReadingInterval - 1) * this.#options.intervalMs;
+  /** The readings of the last measurement, whether or not the engine has published that measurement. */
+  get lastReadings(): readonly Reading[] {
+    return [...this.#lastFast, ...this.#lastSlow];
   }
 
   /** Resolves when the next sample can contain the slow metrics. */
@@ -90,6 +92,7 @@ export class Sampler {
   sample(nextInMs: number = this.#options.intervalMs): Input[] {
     const { read, judge } = this.#options;
     const readings = read();
+    this.#lastFast = readings;
     const slow = this.#slow;
     this.#slow = null;
     this.#planSlowReading(nextInMs);
@@ -128,6 +131,7 @@ export class Sampler {
     this.#selection = isSameSelection && previous !== null ? previous : selectSeries(identity, fast, given, urgentIds);
     const { descriptor, omitted, withCounts } = this.#selection;
     const slow = withCounts(given);
+    this.#lastSlow = slow;
     if (!isSameSelection && !isDeepStrictEqual(Object.keys(omitted), Object.keys(previous?.omitted ?? {})))
       onOmitted(omitted);
     this.#selectionKey = key;

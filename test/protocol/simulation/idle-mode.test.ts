@@ -185,18 +185,6 @@ describe('An idle network', () => {
     expect(Math.max(...nodes.map((origin) => count(nodes[0]!, origin)))).toBeLessThanOrEqual(5);
   });
 
-  it('publishes one sample for a scrape, but none for a second scrape at once', () => {
-    const { world, nodes, act, run } = idleNetwork(10);
-    const node = nodes[4]!;
-    const scrape = () => {
-      act(() => world.give(node, { type: 'sample-wanted' }));
-      return run(100).filter((one) => one.node === node && one.origin === node.key.id).length;
-    };
-    scrape();
-    run(2_000);
-    expect([scrape(), scrape()]).toEqual([1, 0]);
-  });
-
   it('answers the roll call after a death with one sample of each node', () => {
     const { world, nodes, act, run } = idleNetwork(24);
     act(() => world.crash(nodes[23]!));

@@ -189,7 +189,7 @@ export class Publisher {
     this.#scrapedAtMs = this.#context.nowMs;
     if (!isFirst || !this.#context.isSmallEnoughForIdle) return;
     this.#pending.set(kinds.capabilities, this.#capabilities());
-    this.measureIfStale();
+    this.#measureIfStale();
   }
 
   #capabilities(): Uint8Array {
@@ -342,7 +342,7 @@ export class Publisher {
   }
 
   /** Asks for a measurement if this node is idle, and would have published one by now if it were awake. */
-  measureIfStale(): void {
+  #measureIfStale(): void {
     const { isIdle, nowMs, sampleIntervalMs } = this.#context;
     if (!isIdle || nowMs < this.#sampledAtMs + sampleIntervalMs) return;
     this.#isAnswerDue ||= !this.#context.isLive;

@@ -69,7 +69,7 @@ export class Driver {
   #transport: Transport | null = null;
   #discovered: ReadonlySet<Address> = new Set();
   #sampleAtMs = never;
-  /** The next sample was asked for, for example by a scrape. */
+  /** The next sample was asked for, for example by a roll call. */
   #isSampleRequested = false;
   #roundTripsAtMs = never;
   #leaveByMs = never;
@@ -226,7 +226,7 @@ export class Driver {
     const { engine, clock } = this.#options;
     const { monotonicMs, wallMs } = clock.now();
     const intervalMs = engine.measurementIntervalMs();
-    // As late as allowed, so that the next scrape comes first and the node does not publish twice.
+    // A requested sample is an extra sample, so the next sample of an idle node comes as late as allowed.
     if (this.#isSampleRequested && engine.isIdle()) return lastMs + intervalMs * (1 + maxSampleShift);
     const spreadMs = Math.min(intervalMs, (slotMs * engine.statistics().origins) / limits.maxSamplesPerSecond);
     const offsetMs = slotMs * Math.floor((this.#sampleOffset * spreadMs) / slotMs);

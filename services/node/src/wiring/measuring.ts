@@ -1,4 +1,5 @@
 /** Connects the collectors of the machine to the sampler. */
+import type { NodeSummary } from '@starling/contract';
 import {
   type Reading,
   askMountHelper,
@@ -8,6 +9,7 @@ import {
   userMetricCollector,
   watchTextFiles,
 } from '@starling/features/node';
+import { fromMultiple, metricId, toMultiple } from '@starling/gossip';
 import { Sampler } from '../sampler.js';
 import type { Settings } from '../settings.js';
 import type { NodeBase } from './base.js';
@@ -15,6 +17,8 @@ import type { NodeBase } from './base.js';
 export interface Measuring {
   readonly sampler: Sampler;
   readonly sources: Telemetry['sources'];
+  /** Replaces this node's published values, which may be a minute old, with the newest values. It publishes nothing. */
+  refresh(published: NodeSummary['values']): NodeSummary['values'];
   stop(): void;
 }
 
@@ -66,9 +70,21 @@ export function startMeasuring(
   return {
     sampler,
     sources: telemetry.sources,
+    refresh: (published) => withReadings(published, [...sampler.lastReadings, ...telemetry.peek()]),
     stop: () => {
       sampler.close();
       telemetry.close();
     },
   };
+}
+
+/** Rounds each reading as a sample does. A later reading of a metric replaces an earlier reading. */
+function withReadings(published: NodeSummary['values'], readings: readonly Reading[]): NodeSummary['values'] {
+  const values = { ...published };
+  for (const { metric, value } of readings) {
+    const id = metricId(metric);
+    const multiple = toMultiple(value, metric);
+    if (Object.hasOwn(values, id)) values[id] = multiple === undefined ? null : fromMultiple(multiple, metric);
+  }
+  return values;
 }

@@ -1,6 +1,5 @@
 /** The metrics port. It opens first, so that probes and scrapes get answers while the node waits for its certificate. */
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { CheckInfo, Finding } from '@starling/contract';
+import type { CheckInfo, Finding, NodeSummary } from '@starling/contract';
 import type { Engine } from '@starling/gossip';
 import type { MetricsPort } from '@starling/runtime/http';
 import type { Api } from '../api/api.js';
@@ -31,9 +30,6 @@ export interface StartedParts {
   readonly measuring: Measuring;
   readonly checks: () => readonly CheckInfo[];
 }
-
-/** How long a scrape of an idle node waits for file systems and exporters, milliseconds. */
-const maxRefreshMs = 200;
 
 const noMetrics: ReadonlySet<string> = new Set();
 
@@ -90,9 +86,8 @@ export class MetricsEndpoint {
         registry: {
           contentType: registry.contentType,
           metrics: async () => {
-            await this.#refreshIfIdle();
             const own = await registry.metrics();
-            return own + machineExposition(this.#view, this.#view.self(), this.#machineOptions());
+            return own + machineExposition(this.#view, this.#freshSelf(), this.#machineOptions());
           },
         },
         ready: () =>
@@ -124,13 +119,10 @@ export class MetricsEndpoint {
     );
   }
 
-  /** A scrape gets values that are as fresh as an awake node's values, and wakes nobody. */
-  async #refreshIfIdle(): Promise<void> {
-    if (this.#started?.engine.isIdle() !== true) return;
-    const { measuring, driver } = this.#started;
-    if (measuring.sampler.isSlowReadingDue)
-      await Promise.race([measuring.sampler.readSlow(), sleep(maxRefreshMs, null, { ref: false })]);
-    driver.feed({ type: 'sample-wanted' });
+  /** The counters are read at the time of the scrape, so that their rates are even at any scrape interval. */
+  #freshSelf(): NodeSummary {
+    const self = this.#view.self();
+    return { ...self, values: this.#started?.measuring.refresh(self.values) ?? self.values };
   }
 
   *#networkExposition(): Generator<string> {

@@ -38,8 +38,11 @@ export interface MountAccess {
   readonly claimOf?: ((volume: string) => string | undefined) | undefined;
 }
 
+/** A scrape peeks between two measurements. A collector then omits any mean since its last run, and keeps its start. */
+type Collect<Result = Collected | Promise<Collected>> = (purpose?: 'peek') => Result;
+
 export type Collector = { readonly name: string; readonly description: string } & (
-  | { readonly speed: 'fast'; open(files: MeasuredMachine, closing: AbortSignal): () => Collected }
+  | { readonly speed: 'fast'; open(files: MeasuredMachine, closing: AbortSignal): Collect<Collected> }
   | { readonly speed: 'slow'; open(files: MeasuredMachine, closing: AbortSignal): () => Collected | Promise<Collected> }
 );
 
@@ -50,11 +53,11 @@ const fastLimits = { deadlineMs: 500, overruns: 3, pausedReadings: 60 } as const
 /** Runs one collector, so that its errors and delays cost only its own values. */
 export class CollectorRunner {
   readonly collector: Collector;
-  readonly #open: () => () => Collected | Promise<Collected>;
+  readonly #open: () => Collect;
   readonly #closing: AbortSignal;
   readonly #sources: readonly string[];
   readonly #poller: Poller<Collected>;
-  #collect: (() => Collected | Promise<Collected>) | undefined;
+  #collect: Collect | undefined;
   readonly #clock: MeasuredMachine['clock'];
   /** The collection that `#poller` waits for. */
   #pending: Promise<Collected> = Promise.resolve([]);
@@ -93,6 +96,16 @@ export class CollectorRunner {
       isTimeout: true,
       durationMs,
     });
+  }
+
+  /** Runs a working fast collector between two measurements. The next measurement reports any failure. */
+  peek(): readonly Measurement[] {
+    if (this.#outcome.state !== 'ok' || this.#collect === undefined) return [];
+    try {
+      return (this.#collect('peek') as Collected).filter(isMeasurement);
+    } catch {
+      return [];
+    }
   }
 
   /** Runs a slow collector. Most slow collectors return at once, and then need none of the poller's timers. */

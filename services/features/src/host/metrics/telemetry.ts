@@ -23,6 +23,8 @@ export function readCollectorNames(text: string): Result<readonly string[]> {
 export interface Telemetry {
   /** Values that change each second: CPU, memory, disk and network I/O, pressure. */
   read(): readonly RankedReading[];
+  /** The present values of the metrics of `read`, except for the means since the previous `read`. */
+  peek(): readonly RankedReading[];
   /** File systems, temperature, limits, users' metrics, states of sources. Resolves within seconds, even if a source hangs. */
   readSlow(): Promise<readonly RankedReading[]>;
   /** As of the last slow reading. */
@@ -70,6 +72,10 @@ export function openTelemetry(machine: Machine, options: TelemetryOptions = {}):
       for (const runner of fast) runner.runSync(monotonicMs);
       return selectFast(fast.flatMap((runner) => runner.measurements()));
     },
+    peek: () =>
+      fast
+        .flatMap((runner) => runner.peek())
+        .flatMap(({ metric, value }) => (typeof value === 'number' ? { metric, value } : [])),
     readSlow: async () => {
       const [user] = await Promise.all([
         readUserMetrics?.(closing.signal) ?? noUserMetrics,

@@ -18,9 +18,11 @@ export const cpu: Collector = {
       total: new Total(),
       increase: new Increase(),
     }));
-    return () => {
+    return (purpose) => {
       const text = read('/proc/stat');
       const seconds: Partial<CpuSeconds> = text === '' ? platform.cpuSeconds() : parseCpuSeconds(text);
+      const totals = times.map(({ mode, metric, total }) => ({ metric, value: total.next(seconds[mode]) }));
+      if (purpose === 'peek') return totals;
       const changes = times.map(({ mode, increase }) => increase.next(seconds[mode]));
       const [, , idle = 0, iowait = 0] = changes;
       const elapsed = sum(changes);
@@ -31,7 +33,7 @@ export const cpu: Collector = {
           metric: utilization,
           value: !isComplete ? undefined : elapsed === 0 ? null : (elapsed - idle - iowait) / elapsed,
         },
-        ...times.map(({ mode, metric, total }) => ({ metric, value: total.next(seconds[mode]) })),
+        ...totals,
       ];
     };
   },
