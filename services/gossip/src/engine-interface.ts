@@ -25,7 +25,7 @@ export interface Engine {
   sampleIntervalMs(): number;
   /** Whether this node is watched, or publishes as often as if it were. */
   isWatched(): boolean;
-  /** Whether this node measures itself only every `idleIntervalMs` (PROTOCOL 8.15). */
+  /** Whether this node is idle (PROTOCOL 8.15), or rests in a large network (PROTOCOL 8.20). */
   isIdle(): boolean;
   /** The time until the next measurement. Not every measurement is published. */
   measurementIntervalMs(): number;

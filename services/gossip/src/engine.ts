@@ -175,7 +175,7 @@ class GossipEngine implements Engine {
   }
 
   isIdle(): boolean {
-    return this.#context.isIdle;
+    return this.#context.isSavingWork;
   }
 
   measurementIntervalMs(): number {

@@ -20,8 +20,8 @@ const intervalMs = 10_000;
 const payload = encodeCapabilities({ kinds: [], names: Object.values(protocolCapabilities) });
 
 /** The members promise no further bundle. The first two are the peers. */
-function largeNetwork() {
-  const rig = new CoreRig();
+function largeNetwork(isIdleEnabled = false) {
+  const rig = new CoreRig({ isIdleEnabled });
   const [source = 0, sink = 0] = [1, 2].map((i) => rig.connect(toyKey(9, i)));
   for (let i = 1; i < members; i++) {
     const key = toyKey(9, i);
@@ -50,6 +50,18 @@ describe('In a large network, a node', () => {
     const older = toyKey(9, members);
     rig.push(source, [bundleOf(older, { sequence: 1, lifetimeMs: 0, records: [credentialRecord(older)] })]);
     expect(run(10 * intervalMs, kinds.credential)).toBe(1);
+  });
+
+  it('rests, except for a waiting record and while a node of an older release is a member (PROTOCOL 8.20)', () => {
+    const { rig, source, run } = largeNetwork(true);
+    run(7 * intervalMs, kinds.sample);
+    expect(run(12 * intervalMs, kinds.sample)).toBe(2);
+    rig.feed({ type: 'records-submitted', records: [{ kind: kinds.firstReport, payload }] });
+    expect(run(intervalMs, kinds.firstReport)).toBe(1);
+    const names = Object.values(protocolCapabilities).filter((name) => name !== protocolCapabilities.rests);
+    const records = [{ kind: kinds.capabilities, payload: encodeCapabilities({ kinds: [], names }) }];
+    rig.push(source, [bundleOf(toyKey(9, 7), { sequence: 2, lifetimeMs: 0, records })]);
+    expect(run(12 * intervalMs, kinds.sample)).toBe(12);
   });
 
   it('repeats it within the longer interval', () => {

@@ -245,7 +245,7 @@ export const limits = {
   maxWatchedSamplesPerSecond: 20,
   /** How long a node is watched after somebody looked at it. */
   watchMs: 60_000,
-  /** How long a node stays awake after an event, while a member has not announced `live`. */
+  /** How long a node stays awake after its rest was ended, or after an event while a member has not announced `live`. */
   awakeMs: 60_000,
   /** How long a node stays awake after its start, its first peer, or the loss of its last peer. */
   joiningMs: 10_000,
@@ -289,6 +289,8 @@ export const limits = {
   idleCheckMs: 5_000,
   /** No node of a larger network is idle. */
   maxIdleMembers: 500,
+  /** No node of a larger network rests, because a node has fewer than two turns a minute there. */
+  maxRestingMembers: 3_000,
   /** In a record of lost peers. */
   maxLostPeers: 16,
   /** In a record that only names nodes. */

@@ -52,6 +52,7 @@ describe('capabilities', () => {
         'live',
         'named-diallers',
         'obeys-silences',
+        'rests',
         'skips-unknown',
         'sparse',
         'volatile-kinds',

@@ -21,7 +21,10 @@ export class AnswerPlanner {
   /** @param sampledAtMs when this node has published its last sample */
   onCalled(sampledAtMs: number): void {
     const { isIdle, nowMs, timers, config, sampleRoundMs, sampleIntervalMs } = this.#context;
-    if (this.#context.isSmallEnoughForIdle)
+    const { isSmallEnoughForIdle, maySaveWork, rest } = this.#context;
+    // A resting node answers with its next turn (PROTOCOL 8.20).
+    rest.interrupt(nowMs);
+    if (isSmallEnoughForIdle || maySaveWork)
       this.#context.rollCallUntilMs = nowMs + sampleIntervalMs + limits.lossReportGraceMs;
     this.#isCalled = isIdle;
     if (!isIdle || this.#isResting) return;

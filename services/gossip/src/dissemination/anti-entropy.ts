@@ -48,8 +48,8 @@ export class AntiEntropy {
     const start = randomBytes(this.#context.config.random, prefixBytes);
     peer.catchUp = { start, next: start, wrapped: false, continued: 0 };
     this.#continueCatchUp(peer);
-    const { timers, nowMs, isIdle } = this.#context;
-    if (isIdle) timers.setNoLaterThan('anti-entropy', nowMs + limits.antiEntropyIntervalMs);
+    const { timers, nowMs, isSavingWork } = this.#context;
+    if (isSavingWork) timers.setNoLaterThan('anti-entropy', nowMs + limits.antiEntropyIntervalMs);
   }
 
   /**
@@ -297,11 +297,13 @@ export class AntiEntropy {
   }
 
   #schedule(): void {
-    const { config, timers, now, nowMs, isIdle, isCalm, peers, slowdown } = this.#context;
+    const { config, timers, now, nowMs, isIdle, isSavingWork, isCalm, peers, slowdown } = this.#context;
     // The comparison with a new peer may have to continue in the next round.
-    const canWait = isIdle && peers.connected().every(({ catchUp }) => catchUp === null);
+    const canWait = isSavingWork && peers.connected().every(({ catchUp }) => catchUp === null);
     const idleIntervalMs = isCalm ? limits.calmIntervalMs : limits.idleIntervalMs;
-    const intervalMs = canWait ? idleIntervalMs : slowdown.factor * limits.antiEntropyIntervalMs;
+    // A digest covers only a part of a resting network.
+    const longIntervalMs = isIdle ? idleIntervalMs : limits.idleCheckMs;
+    const intervalMs = canWait ? longIntervalMs : slowdown.factor * limits.antiEntropyIntervalMs;
     const waitMs = intervalMs * randomBetween(config.random, 0.8, 1.2);
     // An idle node sends its digest on the nearest tick, where the digest replaces a keep-alive.
     const tickWallMs = limits.tickMs * Math.round((now.wallMs + waitMs) / limits.tickMs);

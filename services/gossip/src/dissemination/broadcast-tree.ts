@@ -79,8 +79,8 @@ export class BroadcastTree {
     for (const peer of origin.eager) if (peer !== via) this.#outbox.queueBundle(peer, origin, stored);
     if (origin.eager.length + (via === null ? 0 : 1) >= peers.connected().length) return;
     this.#lazyQueue.add(origin);
-    const { mayBecomeIdle, rollCallUntilMs, slowdown } = this.#context;
-    const isUrgent = nowMs < rollCallUntilMs || (mayBecomeIdle && !stored.bundle.has(kinds.sample));
+    const { maySaveWork, rollCallUntilMs, slowdown } = this.#context;
+    const isUrgent = nowMs < rollCallUntilMs || (maySaveWork && !stored.bundle.has(kinds.sample));
     this.#announcesToAll ||= isUrgent && slowdown.factor === 1;
     timers.setNoLaterThan('announce', nowMs + slowdown.factor * limits.announceIntervalMs);
   }

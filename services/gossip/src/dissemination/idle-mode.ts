@@ -50,6 +50,7 @@ export class IdleMode {
   /** Call it when this node starts, gets its first peer or loses its last peer. Its broadcast tree must then be built anew. */
   onJoining(): void {
     this.#awakeUntilMs = this.#context.nowMs + limits.joiningMs;
+    this.#context.rest.interrupt(this.#context.nowMs, limits.joiningMs);
     this.attend();
   }
 
@@ -66,6 +67,13 @@ export class IdleMode {
     this.#context.isLive = this.#context.isIdle && this.#shouldBeLive();
     if (this.#mayBeCalm()) this.#context.isCalm = true;
     else this.#endCalm();
+    this.#context.rest.update(this.#context.nowMs, this.#mayRest());
+  }
+
+  #mayRest(): boolean {
+    const { maySaveWork, isSmallEnoughForIdle, catchUpPhase, peers, capabilities } = this.#context;
+    if (!maySaveWork || isSmallEnoughForIdle || catchUpPhase.isActive || peers.connected().length === 0) return false;
+    return capabilities.nodesWithout(protocolCapabilities.rests).length === 0;
   }
 
   /** A recent failure may be a partition, which the frequent checks of the connections heal sooner. */

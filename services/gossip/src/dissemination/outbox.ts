@@ -67,9 +67,9 @@ export class Outbox {
       peer.queuedBundles.set(origin.id, rest);
     }
     peer.queuedBytes += stored.bundle.bytes.length;
-    const { config, sampleIntervalMs, isIdle, mayBecomeIdle } = this.#context;
+    const { config, sampleIntervalMs, isSavingWork, maySaveWork } = this.#context;
     const hasSample = stored.bundle.has(kinds.sample);
-    if (isIdle || (mayBecomeIdle && !hasSample)) this.#reliable.add(peer);
+    if (isSavingWork || (maySaveWork && !hasSample)) this.#reliable.add(peer);
     const canWait = sampleIntervalMs > config.sampleIntervalMs && hasSample;
     this.#markDirty(peer, canWait ? limits.sampleBatchMs : limits.batchMs);
   }

@@ -93,6 +93,8 @@ export class Publisher {
   /** Negative infinity after a renewal of the credential. */
   #republishedAtMs = 0;
   #sampledAtMs = Number.NEGATIVE_INFINITY;
+  /** When this node last published a sample, or skipped a sample because it rests. */
+  #turnAtMs = Number.NEGATIVE_INFINITY;
   #slowSampledAtMs = Number.NEGATIVE_INFINITY;
   /** The newest ones that were not published. */
   #slowValues: MeasuredValues | undefined;
@@ -144,8 +146,7 @@ export class Publisher {
         else if (!this.#pending.has(kind)) this.#routineKinds.add(kind);
         this.#latestRecords.set(kind, payload);
         this.#pending.set(kind, payload);
-        if (kind === kinds.conditions && (isUrgent || !this.#context.mayBecomeIdle))
-          this.#listener.onConditionsChanged();
+        if (kind === kinds.conditions && (isUrgent || !this.#context.maySaveWork)) this.#listener.onConditionsChanged();
         if (isUrgent) this.#publishUrgent(kind, payload);
       }
     }
@@ -177,17 +178,26 @@ export class Publisher {
     }
     this.#changes.onMeasured({ viewDigest, values, slowValues }, nowMs);
     const isSparse = this.#maySkipSamples();
-    if (isSparse ? this.#isSparseSampleDue : this.#isSampleDue || this.#hasNews)
+    if (this.#context.rest.isActive) this.#publishWhileResting(values, viewDigest);
+    else if (isSparse ? this.#isSparseSampleDue : this.#isSampleDue || this.#hasNews)
       this.#publishSample(values, viewDigest, isSparse ? limits.calmIntervalMs : this.#watchedNodes.sampleIntervalMs);
     else if (isLive) this.#publishLiveSample(values, viewDigest);
     this.#context.slowdown.recover(nowMs);
   }
 
-  /** Withdraws the capability `sparse` for a while, so that all nodes publish each measurement (PROTOCOL 8.18). */
+  /** Uses the first turn of each minute, and any turn at which a record waits (PROTOCOL 8.20). */
+  #publishWhileResting(values: MeasuredValues, viewDigest: Uint8Array): void {
+    if (!this.#isSampleDue && !this.#hasNews) return;
+    this.#turnAtMs = this.#context.nowMs;
+    if (this.#isSparseSampleDue) this.#publishSample(values, viewDigest, limits.calmIntervalMs);
+  }
+
+  /** Withdraws the capabilities `sparse` and `rests` for a while, so that no node skips samples (PROTOCOL 8.18). */
   onScraped(): void {
     const isFirst = this.#scrapedAtMs === null;
     this.#scrapedAtMs = this.#context.nowMs;
-    if (!isFirst || !this.#context.isSmallEnoughForIdle) return;
+    this.#context.rest.interrupt(this.#scrapedAtMs, limits.scrapeMemoryMs);
+    if (!isFirst || !this.#context.isSmallEnoughForRest) return;
     this.#pending.set(kinds.capabilities, this.#capabilities());
     this.#measureIfStale();
   }
@@ -204,9 +214,9 @@ export class Publisher {
 
   /** Unchanged samples are published on the full minutes of the wall clock, so that the nodes share their packets. */
   get #isSparseSampleDue(): boolean {
-    const { now, nowMs } = this.#context;
+    const { now, nowMs, isCalm } = this.#context;
     const minuteOf = (wallMs: number): number => Math.floor((wallMs + limits.tickMs) / limits.calmIntervalMs);
-    if (this.#isAnswerDue || this.#isNextTooLate || this.#changes.isNotable) return true;
+    if (this.#isAnswerDue || this.#isNextTooLate || (isCalm && this.#changes.isNotable)) return true;
     if (minuteOf(now.wallMs) !== minuteOf(now.wallMs - nowMs + this.#sampledAtMs)) return true;
     return [...this.#pending.keys()].some((kind) => !this.#routineKinds.has(kind));
   }
@@ -251,7 +261,7 @@ export class Publisher {
     const { sampleIntervalMs } = this.#watchedNodes;
     if (measurementIntervalMs === sampleIntervalMs) return true;
     // The interval may have grown since this node promised another sample.
-    return this.#isNextTooLate || nowMs >= this.#sampledAtMs + sampleIntervalMs - measurementIntervalMs / 2;
+    return this.#isNextTooLate || nowMs >= this.#turnAtMs + sampleIntervalMs - measurementIntervalMs / 2;
   }
 
   /** @param intervalMs the time within which this node promises another sample */
@@ -282,6 +292,7 @@ export class Publisher {
     const sample = encodeSample({ descriptorSequence, viewDigest, multiples: toMultiples(values, metrics) });
     if (!this.#publish(kinds.sample, sample)) return void (this.#sampleDueAtMs = sampleDueAtMs);
     this.#sampledAtMs = nowMs;
+    this.#turnAtMs = nowMs;
     this.#answers.onSamplePublished();
     this.#changes.onPublished();
   }
@@ -394,6 +405,7 @@ export class Publisher {
     // The new incarnation supersedes the history too.
     for (const [kind, payload] of this.#latestRecords) this.#pending.set(kind, payload);
     this.#sampledAtMs = Number.NEGATIVE_INFINITY;
+    this.#turnAtMs = Number.NEGATIVE_INFINITY;
     this.requestSample();
   }
 

@@ -72,6 +72,8 @@ export class WatchedNodes {
   /** Asks for samples after a random delay, since many nodes may want the same samples at the same moment. */
   planRequest(): void {
     const { nowMs, timers, config, sampleRoundMs } = this.#context;
+    // A called member of a larger network stays awake, and publishes again without a request (PROTOCOL 8.20).
+    if (!this.#context.isSmallEnoughForIdle) return;
     timers.setNoLaterThan('ask', nowMs + config.random() * Math.min(sampleRoundMs, limits.watchDelayMs));
   }
 
@@ -84,7 +86,7 @@ export class WatchedNodes {
 
   /** The first bundle of this node must be a sample with the descriptor. */
   get #mayDemand(): boolean {
-    return this.#context.isSmallEnoughForIdle && this.#context.sequence > 0;
+    return this.#context.isSmallEnoughForRest && this.#context.sequence > 0;
   }
 
   /** `waitMs` counts from the last record. */
@@ -102,11 +104,11 @@ export class WatchedNodes {
 
   /** Returns null while a member could find the longer record malformed (PROTOCOL 4.13). */
   #demand(): SampleDemand | null {
-    const { nowMs, origins, capabilities, isSmallEnoughForIdle } = this.#context;
+    const { nowMs, origins, capabilities, isSmallEnoughForRest } = this.#context;
     // Only members count. A peer that has just connected has announced nothing yet, and must not interrupt the lease.
     const isOld = (origin: Origin): boolean =>
       origin.isPresent && !capabilities.originHas(origin, protocolCapabilities.skipsUnknown);
-    if (!isSmallEnoughForIdle || origins.all().some(isOld)) return null;
+    if (!isSmallEnoughForRest || origins.all().some(isOld)) return null;
     const leaseMs = this.#lease.remainingMs(nowMs);
     // A record repeats a recent request, since it may supersede the record with that request on the way.
     return { leaseMs, asksForSamples: nowMs <= this.#askedAtMs + limits.watchDelayMs / 2 };
@@ -120,10 +122,14 @@ export class WatchedNodes {
     if (record === null) return;
     const { ids, demand } = record;
     if (demand !== null) this.#listener.onLease(watcher, createdAtMs + demand.leaseMs);
+    const { rest, nowMs } = this.#context;
+    const isRead = (demand?.leaseMs ?? 0) > 0 && nowMs - createdAtMs < limits.awakeMs;
+    if (isRead) rest.interrupt(nowMs);
     if (!watcher.isSelf && demand?.asksForSamples !== false) this.#onRequest(createdAtMs);
     const wasWatched = this.#isWatched;
     if (ids.length === 0) this.#watchers.delete(watcher.id);
     else this.#watchers.set(watcher.id, { ids, untilMs: createdAtMs + limits.watchMs });
+    if (ids.includes(this.#context.config.self)) rest.interrupt(nowMs);
     if (this.#isWatched && !wasWatched) this.#listener.onWatched();
   }
 

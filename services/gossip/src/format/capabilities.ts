@@ -29,6 +29,8 @@ export const protocolCapabilities = {
   live: 'live',
   /** The node needs only the samples that show a change, and one sample a minute (PROTOCOL 8.18). */
   sparse: 'sparse',
+  /** The node needs only one sample a minute in a large network, and calls the roll there (PROTOCOL 8.20). */
+  rests: 'rests',
   /** The node reads and relays joins that name the member that should dial (PROTOCOL 6.15). */
   namedDiallers: 'named-diallers',
   /** The node reads compressed messages (PROTOCOL 7.1). */

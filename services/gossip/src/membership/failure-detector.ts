@@ -44,6 +44,8 @@ export class FailureDetector {
   /** When this node was last without any peer. */
   #cutOffAtMs = Number.NEGATIVE_INFINITY;
   #startedAtMs = 0;
+  /** The time from suspect to failed for the members of the last roll call. */
+  #rollCallTimeoutMs: number = limits.rollCallTimeoutMs;
   /** The origins that had failed in an earlier life of this node, until their records are restored. */
   readonly #failedBefore = new Set<NodeId>();
 
@@ -125,7 +127,8 @@ export class FailureDetector {
 
   #applyLossReports(origin: Origin): void {
     if (!origin.isPresent || !this.isReportedLost(origin)) return;
-    const { nowMs, timers } = this.#context;
+    const { nowMs, timers, rest } = this.#context;
+    rest.interrupt(nowMs);
     if (origin.isSelf) {
       // Pause after the last bundle, so that false reports cannot force frequent refutations.
       const earliestMs = origin.heartbeatCreatedAtMs + limits.refutationPauseMs;
@@ -157,22 +160,23 @@ export class FailureDetector {
    * This detects a dead node as quickly with one surviving peer, or none, as with two. Returns whether any node was called.
    */
   callRoll(lossAtMs: number): boolean {
-    const { nowMs, origins, capabilities, isSmallEnoughForIdle, sampleRoundMs, slowdownDelayMs } = this.#context;
-    if (!isSmallEnoughForIdle) return false;
-    const intervalMs = Math.max(limits.maxProtocolPeriodMs, sampleRoundMs);
+    const { nowMs, origins, capabilities, isSmallEnoughForRest, slowdownDelayMs } = this.#context;
+    if (!isSmallEnoughForRest) return false;
+    const { minLifetimeMs, answerMs, timeoutMs } = this.#rollCallTimes();
     // A slowed node needs longer to read the answers of all members (PROTOCOL 8.19).
-    const suspectAtMs = nowMs + intervalMs + limits.lossReportGraceMs + slowdownDelayMs;
+    const suspectAtMs = nowMs + answerMs + limits.lossReportGraceMs + slowdownDelayMs;
     let hasCalled = false;
     for (const origin of origins.all()) {
-      const isIdle = (origin.currentBundle(kinds.sample)?.bundle.lifetimeMs ?? 0) >= limits.idleIntervalMs;
+      const isIdle = (origin.currentBundle(kinds.sample)?.bundle.lifetimeMs ?? 0) >= minLifetimeMs;
       if (origin.isSelf || !origin.isPresent || origin.awaitsRollCallAnswer || !isIdle) continue;
       if (origin.heartbeatCreatedAtMs > lossAtMs || !capabilities.originHas(origin, protocolCapabilities.idle))
         continue;
       origin.awaitsRollCallAnswer = hasCalled = true;
       origin.excusedStallMs = 0;
-      const atMs = suspectAtMs + (origin.state === 'alive' ? 0 : this.#rollCallTimeoutMs);
+      const atMs = suspectAtMs + (origin.state === 'alive' ? 0 : timeoutMs);
       origin.deadlineMs = Math.min(origin.deadlineMs, atMs);
     }
+    if (hasCalled) this.#rollCallTimeoutMs = timeoutMs;
     return hasCalled;
   }
 
@@ -302,9 +306,20 @@ export class FailureDetector {
       : limits.failurePeriods * this.#context.protocolPeriodMs;
   }
 
-  /** A suspect gets time to answer a second request. Above 100 members, the answers of all nodes take longer. */
-  get #rollCallTimeoutMs(): number {
-    return limits.rollCallTimeoutMs + Math.max(0, this.#context.sampleRoundMs - limits.maxProtocolPeriodMs);
+  /** Returns the lifetime from which a member is called, its time to answer, and its time from suspect to failed. */
+  #rollCallTimes(): { readonly minLifetimeMs: number; readonly answerMs: number; readonly timeoutMs: number } {
+    const { isSmallEnoughForIdle, sampleRoundMs } = this.#context;
+    // A resting member answers with its next turn, which may be a tenth late (PROTOCOL 8.20).
+    if (!isSmallEnoughForIdle)
+      return {
+        minLifetimeMs: limits.calmIntervalMs,
+        answerMs: 1.1 * sampleRoundMs,
+        timeoutMs: limits.rollCallTimeoutMs,
+      };
+    const answerMs = Math.max(limits.maxProtocolPeriodMs, sampleRoundMs);
+    // A suspect gets time to answer a second request. Above 100 members, the answers of all nodes take longer.
+    const timeoutMs = limits.rollCallTimeoutMs + answerMs - limits.maxProtocolPeriodMs;
+    return { minLifetimeMs: limits.idleIntervalMs, answerMs, timeoutMs };
   }
 
   /** An origin that is expected back is kept as long as a failed one (PROTOCOL 8.7). */
@@ -395,8 +410,8 @@ export class FailureDetector {
   }
 
   #schedule(): void {
-    const { timers, nowMs, isIdle, protocolPeriodMs } = this.#context;
-    const intervalMs = isIdle ? this.#untilIdleCheckMs() : protocolPeriodMs / 2;
+    const { timers, nowMs, isSavingWork, protocolPeriodMs } = this.#context;
+    const intervalMs = isSavingWork ? this.#untilIdleCheckMs() : protocolPeriodMs / 2;
     timers.set('detect', nowMs + intervalMs);
   }
 

@@ -134,8 +134,8 @@ export class Overlay {
 
   /** Runs about once a second while the node is awake. */
   maintain(): void {
-    const { nowMs, timers, config, isIdle } = this.#context;
-    const waitMs = isIdle
+    const { nowMs, timers, config, isSavingWork } = this.#context;
+    const waitMs = isSavingWork
       ? this.#context.untilIdleCheckMs
       : limits.overlayIntervalMs * randomBetween(config.random, 0.8, 1.2);
     timers.set('overlay', nowMs + waitMs);

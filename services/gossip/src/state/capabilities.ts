@@ -32,7 +32,7 @@ export function ownCapabilities(
     .filter((name) => compression !== undefined || name !== protocolCapabilities.deflate)
     // The application announces this capability, because it has to give the answers.
     .filter((name) => name !== protocolCapabilities.asks)
-    .filter((name) => !isScraped || name !== protocolCapabilities.sparse);
+    .filter((name) => !isScraped || (name !== protocolCapabilities.sparse && name !== protocolCapabilities.rests));
   return {
     kinds: [...protocolKinds, ...understoodKinds],
     names: [...names, ...capabilities],

@@ -11,6 +11,7 @@ import { CatchUpPhase } from './catch-up-phase.js';
 import { OriginTable } from './origins.js';
 import { PeerTable } from './peers.js';
 import { PendingRequests } from './requests.js';
+import { Rest } from './rest.js';
 import { RevokedSet } from './revoked.js';
 import { Slowdown } from './slowdown.js';
 import { Timers } from './timers.js';
@@ -25,6 +26,7 @@ export class Context {
   readonly peers = new PeerTable();
   readonly capabilities: AnnouncedCapabilities;
   readonly timers = new Timers();
+  readonly rest = new Rest(this.timers);
   readonly slowdown = new Slowdown((output) => this.emit(output));
   readonly requests = new PendingRequests((request) => this.emit(request));
   readonly catchUpPhase = new CatchUpPhase((event) => this.emit(event));
@@ -108,6 +110,21 @@ export class Context {
   /** Whether this node becomes idle once nothing happens, unless an older node is a member. */
   get mayBecomeIdle(): boolean {
     return this.config.isIdleEnabled === true && this.isSmallEnoughForIdle;
+  }
+
+  /** Whether the network is small enough that its nodes may be idle or may rest (PROTOCOL 8.20). */
+  get isSmallEnoughForRest(): boolean {
+    return this.presentCount <= limits.maxRestingMembers;
+  }
+
+  /** Whether this node becomes idle or rests once nothing happens, unless an older node is a member. */
+  get maySaveWork(): boolean {
+    return this.config.isIdleEnabled === true && this.isSmallEnoughForRest;
+  }
+
+  /** Whether this node is idle or rests. Its periodic work is then rare. */
+  get isSavingWork(): boolean {
+    return this.isIdle || this.rest.isActive;
   }
 
   /** Whether something has happened in the last `vigilanceMs`. */

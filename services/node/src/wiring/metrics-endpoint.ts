@@ -62,7 +62,7 @@ export class MetricsEndpoint {
       certificate: () => this.#started?.certificates.current() ?? null,
       sampleIntervalSeconds: () =>
         this.#started?.engine.isIdle() === true
-          ? this.#started.engine.measurementIntervalMs() / 1_000
+          ? Math.max(this.#started.engine.measurementIntervalMs() / 1_000, this.#view.sampleIntervalSeconds())
           : this.#view.sampleIntervalSeconds(),
       clockOffsetSeconds: () => this.#view.self().clockOffsetSeconds ?? 0,
       unreadableRecords: () => this.#view.unreadable(),

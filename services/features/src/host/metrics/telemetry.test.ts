@@ -23,6 +23,15 @@ describe('CPU metrics', () => {
     });
   });
 
+  it('cover the whole time since the last measurement, although a scrape has read the counters meanwhile', () => {
+    machine.write('proc/stat', 'cpu  100 0 0 100 0 0 0 0 0 0\n');
+    const telemetry = telemetryAt(machine.root);
+    machine.write('proc/stat', 'cpu  190 0 0 100 0 0 0 0 0 0\n');
+    expect(valuesOf(telemetry.peek())['system.cpu.time{cpu.mode="user"}']).toBeCloseTo(1.9);
+    machine.write('proc/stat', 'cpu  190 0 0 110 0 0 0 0 0 0\n');
+    expect(valuesOf(telemetry.read())['system.cpu.utilization']).toBeCloseTo(0.9);
+  });
+
   it('stay correct when one of the counters decreases', () => {
     machine.write('proc/stat', 'cpu  100 0 100 900 50 0 0 0 0 0\n');
     const telemetry = telemetryAt(machine.root);
