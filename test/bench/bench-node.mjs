@@ -13,7 +13,6 @@ import { createRandom, systemClock, systemScheduler } from '../../services/node/
 import { Driver } from '../../services/node/dist/driver/driver.js';
 import { createSignatureVerifier } from '../../services/node/dist/identity/verify-signature.js';
 import { openQuicTransport } from '../../services/node/dist/transport/quic-transport.js';
-import { openTcpTransport } from '../../services/node/dist/transport/tcp-transport.js';
 
 export const cluster = 'bench';
 const maxSeeds = 3;
@@ -56,25 +55,16 @@ export async function issueIdentities(count) {
 
 /**
  * `seeds`: addresses of other nodes; `intervalMs`: between samples; `report`: records to publish with each sample; `onMerged`:
- * called for every bundle of another node; `verifies`: whether signatures are verified. With `isUrgent`, the records are
+ * called for every bundle of another node. With `isUrgent`, the records are
  * published at once every `intervalMs`, beside one sample a second, so that the limit on samples does not slow them down.
  *
  * @param {{
  *   identity: Awaited<ReturnType<typeof issueIdentities>>[number], seeds: () => readonly string[], intervalMs: number,
- *   report: () => readonly { kind: number, payload: Uint8Array }[], onMerged: (event: object) => void, verifies?: boolean,
- *   protocol?: 'quic' | 'tcp', isUrgent?: boolean,
+ *   report: () => readonly { kind: number, payload: Uint8Array }[], onMerged: (event: object) => void,
+ *   isUrgent?: boolean,
  * }} options
  */
-export async function openBenchNode({
-  identity,
-  seeds,
-  intervalMs,
-  report,
-  onMerged,
-  verifies = true,
-  protocol = 'quic',
-  isUrgent = false,
-}) {
+export async function openBenchNode({ identity, seeds, intervalMs, report, onMerged, isUrgent = false }) {
   const { tls, nodeId, name } = identity;
   const clusterTag = clusterTagOf(cluster);
   const key = createPrivateKey(identity.keyPem);
@@ -92,15 +82,13 @@ export async function openBenchNode({
     connections: { type: 'logarithmic' },
     random,
   });
-  const openTransport = protocol === 'quic' ? openQuicTransport : openTcpTransport;
   /** @type {{ transport?: import('../../services/node/dist/transport/transport.js').Transport }} */
   const opened = {};
   const known = new Set();
   const driver = new Driver({
     engine,
     openTransport: async (listener) =>
-      (opened.transport = await openTransport({
-        quicObstacle: 'setting',
+      (opened.transport = await openQuicTransport({
         host: '127.0.0.1',
         port,
         cluster,
@@ -109,7 +97,7 @@ export async function openBenchNode({
         listener,
       })),
     sign: (message) => sign(null, message, key),
-    verifySignature: verifies ? createSignatureVerifier() : () => true,
+    verifySignature: createSignatureVerifier(),
     verifyCredential: (credential, wallMs) =>
       verifyCredential(credential, { roots, cluster, clusterTag, acceptsShared: false, wallMs }),
     discover: async (onFound) => onFound(seeds().slice(0, maxSeeds)),

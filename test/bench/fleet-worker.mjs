@@ -21,18 +21,7 @@ function reportOf(reports, reportBytes) {
   };
 }
 
-async function begin({
-  program,
-  identities,
-  nodes: nodeCount,
-  seeds,
-  intervalMs,
-  reports,
-  reportBytes,
-  verifies,
-  protocol,
-  isUrgent,
-}) {
+async function begin({ program, identities, nodes: nodeCount, seeds, intervalMs, reports, reportBytes, isUrgent }) {
   const { openBenchNode } = await import(program);
   expected = nodeCount - 1;
   const addresses = [];
@@ -41,8 +30,6 @@ async function begin({
       identity,
       seeds: () => [...seeds, ...addresses],
       intervalMs,
-      verifies,
-      protocol,
       isUrgent,
       report: reportOf(reports, reportBytes),
       onMerged: ({ bundle }) => {
@@ -75,7 +62,6 @@ function answer(question) {
     case 'count': {
       const cpu = process.cpuUsage(counts.cpu);
       const { bundles, records, signedBytes, samplesMs } = counts;
-      globalThis.gc();
       return process.send({
         bundles,
         records,
@@ -83,7 +69,6 @@ function answer(question) {
         samplesMs,
         cpuMs: (cpu.user + cpu.system) / 1_000,
         wireBytes: wireBytes() - counts.wireBytes,
-        residentBytes: process.memoryUsage.rss(),
       });
     }
   }

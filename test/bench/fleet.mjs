@@ -22,8 +22,6 @@ export async function runFleet({
   intervalMs,
   reports,
   reportBytes,
-  verifies = true,
-  protocol = 'quic',
   isUrgent = false,
   quick,
 }) {
@@ -33,7 +31,7 @@ export async function runFleet({
   const workers = [];
   const seeds = [];
   for (let i = 0; i < processes; i++) {
-    const worker = fork(new URL('fleet-worker.mjs', import.meta.url), { execArgv: ['--expose-gc'] });
+    const worker = fork(new URL('fleet-worker.mjs', import.meta.url), { execArgv: [] });
     workers.push(worker);
     worker.send({
       program,
@@ -43,8 +41,6 @@ export async function runFleet({
       intervalMs,
       reports,
       reportBytes,
-      verifies,
-      protocol,
       isUrgent,
     });
     seeds.push(...(await reply(worker)).addresses);
@@ -65,7 +61,6 @@ export async function runFleet({
       wireBytes: sum('wireBytes'),
       signedBytes: sum('signedBytes'),
       samplesMs: counts.flatMap(({ samplesMs }) => samplesMs).sort((a, b) => a - b),
-      residentBytes: counts.map(({ residentBytes }) => residentBytes),
     };
   } finally {
     for (const worker of workers) worker.kill('SIGKILL');

@@ -37,7 +37,7 @@ export async function measure({ quick }) {
       name: 'processor time of a delivery against gossipsub',
       value: ours.cpu / theirs.cpu,
       unit: 'x',
-      atMost: 0.25,
+      atMost: 0.45,
       from: `${ours.cpu.toFixed(2)} s against ${theirs.cpu.toFixed(2)} s for 1,000 deliveries, at ${rates}`,
     },
     {

@@ -1,11 +1,13 @@
 /**
- * Ten nodes that nobody looks at. Beside them run a node_exporter that is scraped every 15 s, and a whole Prometheus stack
+ * Ten nodes, first at rest and then scraped. Beside them run a node_exporter that is scraped every 15 s, and a whole Prometheus stack
  * for ten machines, if these programs are on the PATH. So do ten nodes that each run in a pod beside 110 pods.
- * With `--program`, ten nodes of that bundle run too.
+ * Ten nodes of the last release, or of the bundle in `--program`, run at the same time.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+
+export const statesOwnBaseline = true;
 
 const contestant = fileURLToPath(new URL('idle/contestant.mjs', import.meta.url));
 /** In its own network namespace, the bytes of a contestant can be counted. */
@@ -19,9 +21,9 @@ const quantities = {
   memory: ['residentMiB', 'MiB'],
   'anonymous memory': ['anonymousMiB', 'MiB'],
   bytes: ['bytesPerSecond', 'B/s'],
-  'wake-ups': ['wakeUpsPerSecond', 'per second'],
-  'disk writes': ['writtenMegabytesPerDay', 'MB a day'],
 };
+
+const situations = { quiet: 'at rest', scraped: 'scraped' };
 
 export function canCountBytes() {
   return spawnSync(inNamespace[0], [...inNamespace.slice(1), 'true']).status === 0;
@@ -42,14 +44,15 @@ function findProgram(...names) {
   return names.find((name) => spawnSync(name, ['--version']).status === 0);
 }
 
-export async function measure({ quick, minutes, program }) {
+export async function measure({ quick, minutes, releasedProgram, program = releasedProgram }) {
   const isIsolated = canCountBytes();
   const programs = {
     exporter: findProgram('node_exporter', 'prometheus-node-exporter'),
     prometheus: findProgram('prometheus'),
     alertmanager: findProgram('alertmanager', 'prometheus-alertmanager'),
   };
-  const run = (options) => runContestant({ ...options, quick, observationMs: quick ? undefined : 60_000 * minutes });
+  const run = (options) =>
+    runContestant({ ...options, quick, isScraped: true, observationMs: quick ? undefined : 60_000 * minutes });
   const [ours, exporter, stack, other, inPod] = await Promise.all([
     run({}),
     quick || programs.exporter === undefined ? null : run({ exporter: programs.exporter }),
@@ -89,24 +92,33 @@ export async function measure({ quick, minutes, program }) {
     ...(minutes >= 15 && !quick ? [disk] : []),
     { name: 'from a read until all values are fresh', value: wakeSeconds, unit: 's', atMost: 2 },
     { name: 'from a death until it is known everywhere', value: detectionSeconds, unit: 's', atMost: quick ? 60 : 12 },
-    ...(inPod === null ? [] : podFigures(inPod.quiet, quiet)),
+    ...(inPod === null ? [] : Object.keys(situations).flatMap((situation) => podFigures(inPod, ours, situation))),
     ...compare('node_exporter', exporter, { CPU: 4, 'anonymous memory': 4.2, bytes: 1 }),
     ...compare('a tenth of the Prometheus stack', stack, { CPU: 2.5, memory: 2.5, bytes: 1 }),
-    ...compare('the other program', other, {
-      CPU: 1,
-      memory: 1,
-      'anonymous memory': 1,
-      bytes: 1,
-      'wake-ups': 1,
-      'disk writes': 1,
-    }),
+    ...Object.keys(situations).flatMap((situation) => figuresBesideRelease(ours, other, situation)),
   ];
 }
 
+function figuresBesideRelease(ours, released, situation) {
+  return ['CPU', 'memory', ...(canCountBytes() ? ['bytes'] : [])].map((quantity) => {
+    const [field, unit] = quantities[quantity];
+    return {
+      name: `${quantity} of a node, ${situations[situation]}`,
+      value: ours[situation][field],
+      unit,
+      atMost: Number.POSITIVE_INFINITY,
+      baseline: released?.[situation][field],
+      // The bytes depend on the number of connections, which is random.
+      isSideBySide: quantity !== 'bytes',
+    };
+  });
+}
+
 /** The limits are the requests of the chart. */
-function podFigures({ cpuPercent, residentMiB, anonymousMiB }, onHost) {
-  const name = `of a node in a pod beside ${podCount} pods`;
-  const cpuRatio = `${(cpuPercent / onHost.cpuPercent).toFixed(1)} times a node on a host`;
+function podFigures(inPod, onHost, situation) {
+  const { cpuPercent, residentMiB, anonymousMiB } = inPod[situation];
+  const name = `of a node in a pod beside ${podCount} pods, ${situations[situation]}`;
+  const cpuRatio = `${(cpuPercent / onHost[situation].cpuPercent).toFixed(1)} times a node on a host`;
   return [
     { name: `CPU ${name}`, value: cpuPercent, unit: '% of a core', atMost: 2.5, from: cpuRatio },
     {

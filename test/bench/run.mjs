@@ -1,9 +1,9 @@
 /**
  * `npm run bench`: speed and memory, mostly as ratios within one run, because other work on the machine changes absolute
- * figures. `latency`, `idle`, `telemetry` and the first figure of `simulator` are absolute.
- * `--only quic,delivery` runs some parts, `--minutes 10` lengthens `idle`, `past` and `memory`, `--json FILE` writes the figures, and
+ * figures.
+ * `--only quic,delivery` runs some parts, `--minutes 10` lengthens `idle`, `cost` and `month`, `--json FILE` writes the figures, and
  * `--quick` runs each part for a moment: it shows that the part works, and its figures mean nothing.
- * For `scale`, `--machines 10000` sets the size of the network, and `--program FILE` measures another bundle of the node.
+ * For `join` and `scale`, `--machines 10000` sets the size of the network, and `--program FILE` measures another bundle of the node.
  * For `idle`, `series` and `big-host`, that bundle runs beside the present build. For `outage`, `--profiles DIR` saves CPU profiles.
  * Each part also runs on the last release, unless `--no-baseline` or `--quick` is given. Only a regression fails the run.
  */

@@ -10,7 +10,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { commits, lastRelease as version } from '../processes/compatibility/releases.js';
 import { lastRelease } from './last-release.mjs';
 import { parts } from './parts.mjs';
-import { describeFigure } from './verdict.mjs';
+import { describeFigure, isRegression } from './verdict.mjs';
 
 it('the baseline is the last release', () => {
   expect(lastRelease).toEqual({ version, commit: commits[version] });
@@ -24,6 +24,11 @@ it.each([
   expect(describeFigure({ name: 'CPU', unit: '%', atMost: 1, value, baseline })).toBe(line);
 });
 
+it('a figure that was measured beside the last release is worse at a tenth more', () => {
+  const figure = { name: 'CPU', unit: '%', atMost: 10, baseline: 1, isSideBySide: true };
+  expect([1.09, 1.11, Number.NaN].map((value) => isRegression({ ...figure, value }))).toEqual([false, true, true]);
+});
+
 it('every part of the benchmark finds all that it imports', () => {
   // Unlike vitest, Node.js refuses a module that imports a missing name.
   const script = parts.map((name, i) => `import { measure as part${i} } from './test/bench/${name}.mjs';`).join('\n');
@@ -31,7 +36,7 @@ it('every part of the benchmark finds all that it imports', () => {
   expect(run.status, run.stderr).toBe(0);
 });
 
-const part = 'latency';
+const part = 'delivery';
 
 it(`the part ${part} of the benchmark runs and returns figures`, () => {
   const folder = mkdtempSync(join(tmpdir(), 'starling-bench-'));

@@ -1,7 +1,7 @@
 /** One real node joins the played network of `scale` twice: with a whole core, and with a fifth of a core. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { inPlayedNetwork, waitFor } from './scale.mjs';
+import { inPlayedNetwork, waitFor } from './scale/network.mjs';
 
 const starvedShare = 0.2;
 const maxSlowdown = 5;

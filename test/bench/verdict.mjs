@@ -8,10 +8,13 @@
  * @property {number} atMost The goal.
  * @property {string} [from] What the figure was computed from.
  * @property {number} [baseline] The value of the last release in the same run.
+ * @property {boolean} [isSideBySide] Whether the last release ran at the same time.
  */
 
 /** Figures of CPU time vary by about a third between two runs of the same program. */
 const noiseShare = 1 / 3;
+/** Programs that run at the same time share the changes in the machine's speed. */
+const sideBySideShare = 0.1;
 /** A figure near zero varies by many times its value, so a difference below this share of the goal does not count. */
 const negligibleShareOfGoal = 0.1;
 
@@ -19,8 +22,9 @@ const negligibleShareOfGoal = 0.1;
  * @param {Figure} figure
  * @returns {boolean}
  */
-export function isRegression({ value, baseline, atMost }) {
+export function isRegression({ value, baseline, atMost, isSideBySide }) {
   if (baseline === undefined) return false;
+  if (isSideBySide) return !(value <= (1 + sideBySideShare) * baseline);
   const negligible = Number.isFinite(atMost) ? negligibleShareOfGoal * atMost : 0;
   return Number.isNaN(value) || value - baseline > Math.max(noiseShare * Math.abs(baseline), negligible);
 }
@@ -34,11 +38,13 @@ export function describeFigure(figure) {
   const meetsGoal = value <= atMost;
   const mark = meetsGoal ? 'ok   ' : 'OVER ';
   const remarks = [
-    `at most ${round(atMost)}`,
+    ...(Number.isFinite(atMost) ? [`at most ${round(atMost)}`] : []),
     ...(meetsGoal ? [] : [`missed by ${round(value - atMost)}`]),
     ...(baseline === undefined ? [] : [`last release ${round(baseline)}`]),
+    ...(baseline && figure.isSideBySide ? [`ratio ${round(value / baseline)}`] : []),
   ];
-  const line = `${isRegression(figure) ? 'WORSE' : mark} ${name}: ${round(value)} ${unit} (${remarks.join(', ')})`;
+  const brackets = remarks.length === 0 ? '' : ` (${remarks.join(', ')})`;
+  const line = `${isRegression(figure) ? 'WORSE' : mark} ${name}: ${round(value)} ${unit}${brackets}`;
   return from === undefined ? line : `${line}: ${from}`;
 }
 

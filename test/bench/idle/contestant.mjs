@@ -1,6 +1,6 @@
 /** Runs ten nodes, one node_exporter or a Prometheus stack for `../idle.mjs`, and prints the cost for one machine. */
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,13 +10,12 @@ import { root } from '../../../services/cli/setup.mjs';
 import { apartFromMachine } from '../../support/probes-off.mjs';
 import { loadRulesOff, prepareNode, RealNode } from '../scale/real-node.mjs';
 import { cluster } from '../bench-node.mjs';
-import { storeFullPast } from './full-past.mjs';
+import { cpuMsOf, readProc } from '../proc.mjs';
 import { startNameServer } from './name-server.mjs';
 import { startPods, startProbes } from './pods.mjs';
 import { scrapeIntervalMs, startExporter, startStack } from './prometheus.mjs';
 
-/** `past` is `full` or `none` for `../past.mjs`, which also sets the times. */
-const { exporter, stack, program, isIsolated, quick, past, pods, onlyQuiet, customSeries, ...times } = JSON.parse(
+const { exporter, stack, program, isIsolated, quick, isScraped, pods, onlyQuiet, customSeries, ...times } = JSON.parse(
   process.argv[2],
 );
 /** V8 compiles and collects in the first minutes what the start has left. */
@@ -64,8 +63,7 @@ async function measureNodes() {
   const nodes = [];
   const wakeUpsFile = join(folder, 'wake-ups.json');
   // Inside their own namespaces, the nodes may run all features.
-  const hasAllFeatures = isIsolated && past === undefined;
-  if (hasAllFeatures) startNameServer(folder);
+  if (isIsolated) startNameServer(folder);
   const otherPods = pods === undefined ? null : await startPods(folder, pods);
   writeFileSync(join(folder, 'rules.json'), JSON.stringify(loadRulesOff));
   if (customSeries !== undefined) {
@@ -76,7 +74,7 @@ async function measureNodes() {
   try {
     const authority = await openAuthority(folder, cluster);
     const seeds = [];
-    const isFullMesh = past !== undefined || customSeries !== undefined;
+    const isFullMesh = customSeries !== undefined;
     for (let i = 0; i < machines; i++) {
       const ownSeeds = isFullMesh ? seeds : seeds.slice(0, 3);
       const options = await prepareNode({ folder, authority, name: `node-${i}`, seeds: ownSeeds });
@@ -84,9 +82,8 @@ async function measureNodes() {
       if (isFullMesh) options.settings.STARLING_CONNECTION_RATIO = '1';
       options.settings.STARLING_RULES = join(folder, 'rules.json');
       seeds.push(options.settings.STARLING_LISTEN);
-      options.settings.STARLING_CHANGES = String(past !== 'none');
-      if (past === 'full') storeFullPast(options.settings.STARLING_DATA_DIR, Date.now());
-      if (hasAllFeatures) for (const name of Object.keys(apartFromMachine)) options.settings[name] = undefined;
+      options.settings.STARLING_CHANGES = 'true';
+      if (isIsolated) for (const name of Object.keys(apartFromMachine)) options.settings[name] = undefined;
       if (customSeries !== undefined) options.settings.STARLING_TEXTFILES = join(folder, 'metrics');
       Object.assign(options.settings, otherPods?.settings);
       if (otherPods !== null) startProbes(options.settings.STARLING_METRICS_LISTEN);
@@ -117,10 +114,8 @@ async function measureNodes() {
       const { metrics } = JSON.parse(await nodes[0].get('/v1/series?node=node-0'));
       return { quiet, storedSeries: metrics.reduce((sum, { series }) => sum + series, 0) };
     }
-    if (onlyQuiet) {
-      const scrapes = await Promise.all(nodes.map((node) => node.scrape()));
-      return { quiet, wakeUps, connections: scrapes.reduce((sum, scraped) => sum + scraped('starling_peers'), 0) / 2 };
-    }
+    const scraped = isScraped ? await observeScraped(nodes) : undefined;
+    if (onlyQuiet) return { quiet, scraped };
 
     const read = async () => JSON.parse(await nodes[0].get('/v1/nodes')).nodes;
     const wakeSeconds = await timed(() =>
@@ -129,18 +124,28 @@ async function measureNodes() {
 
     await sleep(settleMs / 6);
     await untilQuiet();
-    // A scrape publishes a sample, and the death shall come long after one.
-    await sleep(settleMs / 20);
     process.kill(pids[0], 'SIGKILL');
     const detectionSeconds = await timed(async () => {
       await sleep(8_000);
       await untilAll(nodes.slice(1), 'starling_members', 'failed', 1);
     });
-    return { quiet, wakeUps, wakeSeconds, detectionSeconds };
+    return { quiet, scraped, wakeUps, wakeSeconds, detectionSeconds };
   } finally {
     await Promise.all(nodes.map((node) => node.stop()));
     otherPods?.stop();
   }
+}
+
+/** As with the chart, each node is scraped at a moment of its own, and one node also serves the whole network. */
+async function observeScraped(nodes) {
+  await nodes[1].get('/metrics/network');
+  nodes[1].keepScraping(scrapeIntervalMs, '/metrics/network');
+  for (const node of nodes) {
+    node.keepScraping(scrapeIntervalMs);
+    await sleep(quick ? 0 : scrapeIntervalMs / nodes.length);
+  }
+  const pids = nodes.map(({ pid }) => pid);
+  return observe(pids.toSpliced(countingNode, 1), machines - 1, machines);
 }
 
 async function until(what, isReached) {
@@ -180,18 +185,6 @@ async function observe(pids, machineCount = 1, senders = machineCount) {
     residentMiB: fieldOf('status', 'VmRSS') / 1_024,
     anonymousMiB: fieldOf('status', 'RssAnon') / 1_024,
   };
-}
-
-function readProc(pid, file) {
-  return readFileSync(`/proc/${pid}/${file}`, 'utf8');
-}
-
-/** Returns the CPU time of all threads, and of the programs that the process has run. */
-function cpuMsOf(pid) {
-  const threadMs = (thread) => readProc(pid, `task/${thread}/schedstat`).split(' ')[0] / 1e6;
-  const [userTicks, systemTicks] = readProc(pid, 'stat').split(') ').at(-1).split(' ').slice(13, 15).map(Number);
-  const programsMs = 10 * (userTicks + systemTicks);
-  return readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => sum + threadMs(thread), programsMs);
 }
 
 function sentBytes() {

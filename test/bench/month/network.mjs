@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openAuthority } from '../../../services/cli/dist/authority/authority.js';
 import { cluster } from '../bench-node.mjs';
-import { cpuMsOf } from '../crowd/nodes.mjs';
+import { cpuMsOf } from '../proc.mjs';
 import { issue, loadRulesOff, prepareNode, RealNode } from '../scale/real-node.mjs';
 import { BusyHost } from './busy-host.mjs';
 
@@ -110,7 +110,7 @@ async function serve(chooseStatus) {
 /** Garbage and open files come and go, so the memory is a mean, and the descriptors are the least of all readings. */
 async function measureNode(node, spanMs) {
   const readings = 20;
-  const cpuMsBefore = cpuMsOf(node);
+  const cpuMsBefore = cpuMsOf(node.pid);
   let anonymousMiB = 0;
   let descriptors = Infinity;
   for (let i = 0; i < readings; i++) {
@@ -118,7 +118,7 @@ async function measureNode(node, spanMs) {
     anonymousMiB += /RssAnon:\s+(\d+)/.exec(readFileSync(`/proc/${node.pid}/status`, 'utf8'))[1] / 1_024 / readings;
     descriptors = Math.min(descriptors, readdirSync(`/proc/${node.pid}/fd`).length);
   }
-  const cpuPercent = (100 * (cpuMsOf(node) - cpuMsBefore)) / spanMs;
+  const cpuPercent = (100 * (cpuMsOf(node.pid) - cpuMsBefore)) / spanMs;
   const series = String(await node.get('/metrics')).match(/^\w/gm).length;
   return { anonymousMiB, descriptors, cpuPercent, series };
 }

@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { startApiServer } from '../entrances/api-server.mjs';
+import { startApiServer } from './api-server.mjs';
 
 export const cases = {
   services: { title: 'ten dead services', probers: 6, mustNotify: true, start: startServices },

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openAuthority } from '../../../services/cli/dist/authority/authority.js';
 import { cluster } from '../bench-node.mjs';
-import { cpuMsOf } from '../crowd/nodes.mjs';
+import { cpuMsOf } from '../proc.mjs';
 import { startNameServer } from '../idle/name-server.mjs';
 import { loadRulesOff, prepareNode, RealNode, stallSettings } from '../scale/real-node.mjs';
 import { cases } from './cases.mjs';
@@ -93,7 +93,7 @@ async function readInstruments() {
 async function measureCosts(spanMs) {
   const readBytes = () =>
     Promise.all(members.map(async ({ node }) => (await node.scrape())('starling_transport_bytes_total')));
-  const readCpuMs = () => members.map(({ node }) => cpuMsOf(node));
+  const readCpuMs = () => members.map(({ node }) => cpuMsOf(node.pid));
   const bytesBefore = await readBytes();
   const cpuMsBefore = readCpuMs();
   await sleep(spanMs);

@@ -2,12 +2,13 @@
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
-import { encodeMessage, limits, viewDigestBytes } from '@starling/gossip';
+import { encodeMessage, viewDigestBytes } from '@starling/gossip';
 import { TrustedRoots } from '@starling/runtime/certificates';
 import { clusterTagOf, verifyCredential } from '../../../services/node/dist/certificates/credential.js';
 import { cluster } from '../bench-node.mjs';
 import { assignChecks, featureSources, labelsOf, maxVictims, startIncident } from './fleet-records.mjs';
 import { createIdentities, Machine, modelOf } from './machines.mjs';
+import { lastTurnMs, pacesOf } from './pace.mjs';
 import { openPeer } from './peer.mjs';
 import { routeOf } from './routes.mjs';
 
@@ -17,11 +18,11 @@ const [{ machines: count, ports, nodeId, bundles, authority }] = await once(proc
 
 const identities = createIdentities(count - 1, authority);
 const model = modelOf(bundles, count);
-const intervalMs = Math.max(1_000, (1_000 * count) / limits.maxSamplesPerSecond);
+const paces = pacesOf(count, model.capabilities);
 const network = {
   model,
   members: count,
-  intervalMs,
+  pace: paces.scraped,
   viewDigest: viewDigestOf([nodeId, ...identities.map((one) => one.nodeId)]),
 };
 const played = identities.slice(ports.length);
@@ -42,50 +43,67 @@ for (const [i, port] of ports.entries()) {
 }
 for (const peer of peers) peer.connect(played[0]);
 
-// The machines publish in turn, a group on each second (PROTOCOL 8.1). Their bundles take routes of different lengths.
-const waveMs = 300;
-const turnMs = intervalMs / machines.length;
 let storedBytes = 0;
-let turn = 0;
 const startMs = Date.now();
+const turnOf = (index, nowMs) => lastTurnMs(network.pace, index / machines.length, nowMs);
+const publishedAtMs = machines.map((_, i) => turnOf(i, startMs));
 for (const [i, machine] of machines.entries()) {
-  const past = machine.past(startMs - intervalMs + i * turnMs);
+  const past = machine.past(publishedAtMs[i]);
   storedBytes += past.reduce((sum, { bytes }) => sum + bytes.length, 0);
   for (const bundle of past.sort((a, b) => b.hasCredential - a.hasCredential)) deliver('anti-entropy', bundle, peers);
   if (i % 100 === 0) await setImmediate();
 }
+let nextTurnMs = 0;
 publishDue();
-setInterval(publishDue, waveMs / limits.maxSamplesPerSecond);
+setInterval(() => Date.now() >= nextTurnMs && publishDue(), 3);
 for (const peer of peers) for (const other of played.slice(1, ports.length - 1)) peer.connect(other);
+
+const commands = {
+  relay() {
+    const connected = peers.filter((peer) => peer.isConnected());
+    for (const [i, machine] of machines.entries()) routes.set(machine, routeOf(i, connected));
+    for (const peer of connected)
+      peer.setTrees({
+        all: machines,
+        isDelivered: (machine) => routes.get(machine).parent === peer,
+        isRelayed: (machine) => routes.get(machine).children.includes(peer),
+      });
+  },
+  rest() {
+    // Each machine keeps its last promise with one more sample, which states the longer interval.
+    network.pace = paces.atRest;
+    for (const i of machines.keys()) publish(i, Date.now());
+  },
+  scrape() {
+    peers[0].onNetworkScraped();
+    setInterval(peers[0].onNetworkScraped, paces.scraped.intervalMs);
+    network.pace = paces.scraped;
+    publishDue();
+  },
+  incident() {
+    startIncident();
+    return { victims: Math.min(maxVictims, machines.length - 1) };
+  },
+};
+process.on('message', (name) => process.send(commands[name]() ?? {}));
 process.send({ storedBytes });
 
-await once(process, 'message');
-const connected = peers.filter((peer) => peer.isConnected());
-for (const [i, machine] of machines.entries()) routes.set(machine, routeOf(i, connected));
-for (const peer of connected)
-  peer.setTrees({
-    all: machines,
-    isDelivered: (machine) => routes.get(machine).parent === peer,
-    isRelayed: (machine) => routes.get(machine).children.includes(peer),
-  });
-process.send({ peers: connected.length });
-
-await once(process, 'message');
-startIncident();
-process.send({ victims: Math.min(maxVictims, machines.length - 1) });
-
+/** After a long pause, each machine publishes once. */
 function publishDue() {
   const nowMs = Date.now();
-  const seconds = Math.floor((nowMs - startMs) / 1_000) + Math.min(1, ((nowMs - startMs) % 1_000) / waveMs);
-  const dueTurns = Math.floor((1_000 * seconds) / turnMs);
-  // After a long pause, each machine publishes once.
-  turn = Math.max(turn, dueTurns - machines.length);
-  while (turn < dueTurns) {
-    const machine = machines[turn++ % machines.length];
-    const children = routes.get(machine)?.children ?? [];
-    const receivers = peers.filter((peer) => !children.includes(peer));
-    deliver('eager', machine.publish(nowMs), receivers);
+  nextTurnMs = Number.POSITIVE_INFINITY;
+  for (let i = 0; i < machines.length; i++) {
+    const turnMs = turnOf(i, nowMs);
+    if (turnMs > publishedAtMs[i]) publish(i, nowMs);
+    nextTurnMs = Math.min(nextTurnMs, turnMs + network.pace.intervalMs);
   }
+}
+
+function publish(index, nowMs) {
+  const children = routes.get(machines[index])?.children ?? [];
+  const receivers = peers.filter((peer) => !children.includes(peer));
+  publishedAtMs[index] = nowMs;
+  deliver('eager', machines[index].publish(nowMs), receivers);
 }
 
 function deliver(path, { atMs, bytes }, receivers) {

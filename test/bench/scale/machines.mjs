@@ -8,12 +8,10 @@ import { cluster } from '../bench-node.mjs';
 import { every } from './fleet-records.mjs';
 import { historyCycle, recordAt } from './history-cycle.mjs';
 
-const { kinds, limits } = gossip;
+const { kinds } = gossip;
 const clusterTag = clusterTagOf(cluster);
 /** In the URI of the leaf from which all others are made. */
 export const templateId = 'f'.repeat(64);
-/** A node reads its slow metrics with every tenth measurement. */
-const slowEvery = 10;
 const maxSampleDelay = 1.2;
 
 /** Puts the id into the template and signs it again, which is much faster than the authority. */
@@ -66,9 +64,9 @@ export class Machine {
   /** The sources of all records except the sample, in the form of `fleet-records.mjs`. */
   #sources;
 
-  /** `network`: the model, the number of members, the interval of samples, and the view digest of all members. */
+  /** `network`: the model, the number of members, the pace (`pace.mjs`), and the view digest of all members. */
   constructor({ name, nodeId, privateKey, tls }, network, { labels, sources }) {
-    const { model, members, intervalMs } = network;
+    const { model, members } = network;
     Object.assign(this, { nodeId, privateKey, network });
     const descriptor = { ...model.descriptor, name, labels: { machine: name, pool: `pool-${nodeId[0]}`, ...labels } };
     const constants = [
@@ -83,7 +81,7 @@ export class Machine {
     this.#sources = [
       ...constants.map((record) => ({ changedAt: () => 0, recordAt: () => record, isRepublished: true })),
       {
-        changedAt: every(slowEvery * Math.min(intervalMs, limits.maxMeasurementIntervalMs)),
+        changedAt: every(network.pace.slowIntervalMs),
         recordAt: () => ({ kind: kinds.slowSample, payload: slowSample() }),
         isRepublished: true,
       },
@@ -94,7 +92,7 @@ export class Machine {
 
   /** The bundles that are current if the last sample was taken at this time, oldest first. */
   past(sampledAtMs) {
-    const { intervalMs } = this.network;
+    const { intervalMs } = this.network.pace;
     this.#sampledAtMs = sampledAtMs;
     const nextSampleAt = (atMs) => sampledAtMs - intervalMs * Math.floor((sampledAtMs - atMs) / intervalMs);
     const sourcesByTime = new Map([[sampledAtMs, []]]);
@@ -117,7 +115,7 @@ export class Machine {
   }
 
   #bundle(atMs, sources) {
-    const { model, intervalMs, viewDigest } = this.network;
+    const { model, pace, viewDigest } = this.network;
     const sequence = ++this.#sequence;
     const hasCredential = sources.includes(this.#sources[0]);
     if (hasCredential) this.#descriptorSequence = sequence;
@@ -135,7 +133,7 @@ export class Machine {
       incarnation: 1,
       sequence,
       timeMs: Math.round(atMs),
-      lifetimeMs: Math.round(maxSampleDelay * intervalMs),
+      lifetimeMs: Math.round(maxSampleDelay * pace.intervalMs),
       records: records.sort((a, b) => a.kind - b.kind),
     });
     const signature = sign(null, gossip.signingInputOfUnsignedBundle(unsigned), this.privateKey);

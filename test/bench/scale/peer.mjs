@@ -53,6 +53,7 @@ export async function openPeer({ identity, port, model, records, verifyCredentia
       understoodKinds: model.capabilities.kinds,
       advertise: null,
       sampleIntervalMs: 1_000,
+      isIdleEnabled: true,
       connections: { type: 'logarithmic' },
       random,
       compression: zlibCompression,
@@ -120,6 +121,7 @@ export async function openPeer({ identity, port, model, records, verifyCredentia
     },
     /** Over the first connection in memory. */
     deliver: (bytes) => receive(-1, bytes),
+    onNetworkScraped: () => driver.feed({ type: 'network-scraped' }),
     isConnected: () => nodeConnection !== undefined,
     /** Makes this peer push the machines for which `isDelivered` holds, and get those for which `isRelayed` holds. */
     setTrees({ all, isDelivered, isRelayed }) {

@@ -5,6 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import https from 'node:https';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { WebSocket } from 'ws';
 import { freePorts } from '../../../services/cli/dist/cluster/free-ports.js';
@@ -96,6 +97,8 @@ export async function prepareNode({ folder, authority, name, seeds }) {
 }
 
 export class RealNode {
+  /** Whether the node's log says that the node is downloading the network. */
+  isCatchingUp = false;
   #process;
   #options;
   #agent;
@@ -108,6 +111,10 @@ export class RealNode {
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     this.#reportCrash();
+    createInterface({ input: this.#process.stdout }).on('line', (line) => {
+      if (line.includes('Catching up with the network')) this.isCatchingUp = true;
+      if (line.includes('Catching up ended')) this.isCatchingUp = false;
+    });
   }
 
   get pid() {
@@ -132,6 +139,14 @@ export class RealNode {
     return get(`http://${settings.STARLING_METRICS_LISTEN}${path}`, { headers });
   }
 
+  /** Scrapes the node as Prometheus does, with gzip and on one connection, until the node ends. */
+  keepScraping(intervalMs, path = '/metrics') {
+    const options = { agent: new http.Agent({ keepAlive: true }), headers: { 'accept-encoding': 'gzip' } };
+    const url = `http://${this.#options.settings.STARLING_METRICS_LISTEN}${path}`;
+    const timer = setInterval(() => get(url, options), intervalMs).unref();
+    this.#process.on('exit', () => clearInterval(timer));
+  }
+
   /** Resolves with a function that adds up the series of a family that have this label value. */
   async scrape() {
     const lines = String((await this.get('/metrics')) ?? '').split('\n');
@@ -146,6 +161,7 @@ export class RealNode {
     return {
       cpuMs: tickMs * (Number(fields[11]) + Number(fields[12])),
       peakMiB: Number(/VmHWM:\s+(\d+)/.exec(this.#read('status'))[1]) / 1_024,
+      residentMiB: Number(/VmRSS:\s+(\d+)/.exec(this.#read('status'))[1]) / 1_024,
       writtenBytes: Number(/^write_bytes: (\d+)/m.exec(this.#read('io'))[1]),
     };
   }
