@@ -164,6 +164,8 @@ export const limits = {
   catchUpStartMs: 60_000,
   /** If that phase lasts longer, the node leaves the broadcast trees until the phase ends. */
   catchUpRelayMs: 5_000,
+  /** A node that has left the broadcast trees ends that phase after it has downloaded from this many peers. */
+  catchUpPasses: 2,
   /** That phase ends if no origin was admitted for this time. */
   catchUpStallMs: 15_000,
   /** Timeout of the catch-up phase, counted from the first peer connection. */
@@ -291,6 +293,8 @@ export const limits = {
   maxIdleMembers: 500,
   /** No node of a larger network rests, because a node has fewer than two turns a minute there. */
   maxRestingMembers: 3_000,
+  /** A resting node lets samples, announcements and grafts wait this many times as long, so that they share packets. */
+  restingDelayFactor: 4,
   /** In a record of lost peers. */
   maxLostPeers: 16,
   /** In a record that only names nodes. */

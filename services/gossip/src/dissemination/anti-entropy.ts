@@ -31,6 +31,8 @@ export class AntiEntropy {
   #cursor: Uint8Array = minPrefix;
   /** Whether the whole store was compared with any peer since the phase of catching up began. */
   #hasCompletedPass = false;
+  /** The completed passes in which a peer had a backlog. A peer that knows few members itself has no backlog. */
+  #completedDownloads = 0;
 
   constructor(context: Context, outbox: Outbox) {
     this.#context = context;
@@ -46,7 +48,7 @@ export class AntiEntropy {
   onPeerUp(peer: PeerConnection): void {
     this.#context.catchUpPhase.onPeerUp(this.#context.nowMs);
     const start = randomBytes(this.#context.config.random, prefixBytes);
-    peer.catchUp = { start, next: start, wrapped: false, continued: 0 };
+    peer.catchUp = { start, next: start, wrapped: false, continued: 0, hasBacklog: false };
     this.#continueCatchUp(peer);
     const { timers, nowMs, isSavingWork } = this.#context;
     if (isSavingWork) timers.setNoLaterThan('anti-entropy', nowMs + limits.antiEntropyIntervalMs);
@@ -132,6 +134,7 @@ export class AntiEntropy {
   #resumeAt(peer: PeerConnection, { from, to }: { from: Uint8Array; to: Uint8Array }, at: Uint8Array): void {
     const { catchUp } = peer;
     const { catchUpPhase, origins, nowMs } = this.#context;
+    if (catchUp !== null) catchUp.hasBacklog = true;
     if (catchUp !== null && !catchUpPhase.isActive) {
       catchUpPhase.onBacklog(origins.size, nowMs);
       this.#hasCompletedPass = false;
@@ -248,8 +251,13 @@ export class AntiEntropy {
   }
 
   #completePass(peer: PeerConnection): void {
+    const { catchUpPhase, peers, nowMs } = this.#context;
+    if (peer.catchUp?.hasBacklog === true) this.#completedDownloads += 1;
     peer.catchUp = null;
     this.#hasCompletedPass = true;
+    // Outside the broadcast trees, each further pass would only fetch what has changed during the pass before it.
+    if (catchUpPhase.isWithdrawn(nowMs) && this.#completedDownloads >= limits.catchUpPasses)
+      for (const other of peers.connected()) other.catchUp = null;
   }
 
   #advanceCatchUp(peer: PeerConnection, answeredTo: Uint8Array): void {

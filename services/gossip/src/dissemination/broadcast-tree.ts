@@ -79,10 +79,11 @@ export class BroadcastTree {
     for (const peer of origin.eager) if (peer !== via) this.#outbox.queueBundle(peer, origin, stored);
     if (origin.eager.length + (via === null ? 0 : 1) >= peers.connected().length) return;
     this.#lazyQueue.add(origin);
-    const { maySaveWork, rollCallUntilMs, slowdown } = this.#context;
+    const { maySaveWork, rollCallUntilMs, slowdown, rest } = this.#context;
     const isUrgent = nowMs < rollCallUntilMs || (maySaveWork && !stored.bundle.has(kinds.sample));
     this.#announcesToAll ||= isUrgent && slowdown.factor === 1;
-    timers.setNoLaterThan('announce', nowMs + slowdown.factor * limits.announceIntervalMs);
+    const delayFactor = slowdown.factor * (isUrgent ? 1 : rest.delayFactor);
+    timers.setNoLaterThan('announce', nowMs + delayFactor * limits.announceIntervalMs);
   }
 
   /** Most copies of a flood are duplicates, so a slowed node leaves most peers to announcements (PROTOCOL 8.19). */
@@ -241,7 +242,7 @@ export class BroadcastTree {
 
   /** A slowed node grafts later, because a missing bundle usually waits in the node's own queues. */
   get #graftDelayMs(): number {
-    return this.#context.slowdown.factor * limits.graftDelayMs;
+    return this.#context.slowdown.factor * this.#context.rest.delayFactor * limits.graftDelayMs;
   }
 
   /** Returns false when a limit is reached. */

@@ -57,6 +57,20 @@ describe('the phase of catching up (PROTOCOL 9.8)', () => {
     expect(phasesOf(rig)).toEqual([true, false]);
   });
 
+  it('ends after the downloads from two peers once it has lasted, but counts no peer that had nothing', () => {
+    const { rig, first, second } = catchingUp();
+    const [third = 0, fourth = 0] = [3, 4].map((index) => connect(rig, index));
+    rig.advance(limits.catchUpRelayMs / 2);
+    answerInPart(rig, first);
+    rig.advance(limits.catchUpRelayMs / 2);
+    answerAll(rig, first);
+    answerAll(rig, second);
+    answerInPart(rig, third);
+    expect(phasesOf(rig)).toEqual([true]);
+    answerAll(rig, third);
+    expect([phasesOf(rig), digestsTo(rig, fourth)]).toEqual([[true, false], []]);
+  });
+
   it('waits with the next digest until the answer is merged', () => {
     const { rig, first } = catchingUp();
     rig.defersAnswers = true;

@@ -71,7 +71,7 @@ export class Outbox {
     const hasSample = stored.bundle.has(kinds.sample);
     if (isSavingWork || (maySaveWork && !hasSample)) this.#reliable.add(peer);
     const canWait = sampleIntervalMs > config.sampleIntervalMs && hasSample;
-    this.#markDirty(peer, canWait ? limits.sampleBatchMs : limits.batchMs);
+    this.#markDirty(peer, canWait ? this.#context.rest.delayFactor * limits.sampleBatchMs : limits.batchMs);
   }
 
   /** The transport has sent `count` messages. */

@@ -18,6 +18,8 @@ export interface CatchUp {
   wrapped: boolean;
   /** Times since the last round that it resumed where the peer had stopped. */
   continued: number;
+  /** Whether the peer had more to send than fits in one answer. */
+  hasBacklog: boolean;
 }
 
 export class PeerConnection {

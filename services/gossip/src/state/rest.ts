@@ -15,6 +15,11 @@ export class Rest {
     this.#timers = timers;
   }
 
+  /** The factor by which this node lengthens the waits of samples, announcements and grafts. */
+  get delayFactor(): number {
+    return this.isActive ? limits.restingDelayFactor : 1;
+  }
+
   /** Call this method with each measurement, before the sample is published. */
   update(nowMs: number, isAllowed: boolean): void {
     if (isAllowed && nowMs >= this.#awakeUntilMs) this.isActive = true;

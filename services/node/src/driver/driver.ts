@@ -32,7 +32,7 @@ export interface DriverOptions {
     publicKey: Uint8Array,
     message: Uint8Array,
     signature: Uint8Array,
-    isUrgent: boolean,
+    thread?: 'main' | 'pool',
   ) => boolean | Promise<boolean>;
   readonly verifyCredential: (credential: Uint8Array, wallMs: number) => CredentialVerdict;
   /** May answer more than once, each time with all addresses. Must not reject: discovery reports its errors itself. */
@@ -81,6 +81,8 @@ export class Driver {
   #stepping = false;
   /** The inputs that wait for the start, such as restored records, are completed before the node answers anybody. */
   #isStarting = true;
+  /** The main thread limits the download of a large network, so other threads verify the signatures meanwhile. */
+  #isCatchingUp = false;
   #stopped = false;
   #retires = false;
   /** Nothing may be signed under an incarnation that is not on disk, so signing waits for this. */
@@ -285,6 +287,9 @@ export class Driver {
       case 'leave-completed':
         this.#finishLeaving();
         return;
+      case 'catch-up-changed':
+        this.#isCatchingUp = output.isActive;
+        return this.#options.onEvent(output, now);
       default:
         this.#options.onEvent(output, now);
     }
@@ -326,7 +331,8 @@ export class Driver {
     message,
     signature,
   }: Extract<EngineRequest, { type: 'verify-signature' }>): void {
-    const verdict = this.#options.verifySignature(publicKey, message, signature, this.#isStarting);
+    const thread = this.#isStarting ? 'main' : this.#isCatchingUp ? 'pool' : undefined;
+    const verdict = this.#options.verifySignature(publicKey, message, signature, thread);
     const report = (valid: boolean) => this.feed({ type: 'signature-verified', request, valid });
     if (typeof verdict === 'boolean') report(verdict);
     else verdict.then(report).catch(this.#options.onFatalError);

@@ -20,14 +20,14 @@ export type VerifySignature = (
   publicKey: Uint8Array,
   message: Uint8Array,
   signature: Uint8Array,
-  /** Verifies on the main thread in any case. */
-  isUrgent?: boolean,
+  /** Chooses the thread, however many signatures this turn has had. */
+  thread?: 'main' | 'pool',
 ) => boolean | Promise<boolean>;
 
 export function createSignatureVerifier(capacity: number = maxKeys): VerifySignature {
   const keys = new BoundedMap<NodeId, KeyObject>(capacity);
   let checksThisTurn = 0;
-  return (publicKey, message, signature, isUrgent = false) => {
+  return (publicKey, message, signature, thread) => {
     // Reject non-canonical encodings and small-order points, on which libraries disagree.
     // For the rest, OpenSSL verifies the same (cofactorless) equation as all others.
     if (!isSignatureWellFormed(publicKey, signature)) return false;
@@ -35,7 +35,8 @@ export function createSignatureVerifier(capacity: number = maxKeys): VerifySigna
     if (key === null) return false;
     if (checksThisTurn === 0) setImmediate(() => (checksThisTurn = 0));
     checksThisTurn += 1;
-    if (isUrgent || checksThisTurn <= maxSyncChecksPerTurn) return verifySync(message, key, signature);
+    const isOnMainThread = thread === undefined ? checksThisTurn <= maxSyncChecksPerTurn : thread === 'main';
+    if (isOnMainThread) return verifySync(message, key, signature);
     return new Promise((resolve) =>
       verify(null, message, key, signature, (error, valid) => resolve(error === null && valid)),
     );
