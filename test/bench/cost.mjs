@@ -80,7 +80,8 @@ function figuresOf(situation, costs) {
     unit,
     atMost: Number.POSITIVE_INFINITY,
     baseline: released?.[quantity],
-    isSideBySide: true,
+    // The gossip of a few minutes depends on which played machines happen to publish their history.
+    isSideBySide: quantity !== 'gossip',
     ...(quantity === 'gossip' && { from: costs.map(({ conditions }) => conditions).join('; against ') }),
   }));
 }
