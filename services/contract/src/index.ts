@@ -4,6 +4,7 @@ export { queries } from './queries.js';
 export * from './routes.js';
 export type * from './feature-routes.js';
 export * from './change-owners.js';
+export * from './declarer.js';
 export * from './edit-instructions.js';
 export * from './facts.js';
 export * from './finding-text.js';

@@ -1,5 +1,5 @@
 /** The words and the strips of checks. */
-import type { CheckInfo, ChecksResponse, Finding } from '@starling/contract';
+import { type CheckInfo, type ChecksResponse, declarerOf, type Finding } from '@starling/contract';
 import { formatSince } from './format.js';
 
 /** What each digit of a strip stands for. */
@@ -22,8 +22,8 @@ type Site = Pick<CheckInfo, 'name' | 'entrance'>;
 
 /** A container's published port has no host name, so its site has a name such as `blog1-proxy:8001`, which is no address. */
 export function isNamedAfterContainer({ name, entrance }: Site): boolean {
-  const [, container] = /^container (.+)/.exec(entrance?.declaredBy ?? '') ?? [];
-  return container !== undefined && name.startsWith(`${container.replace('/', '-')}:`);
+  const declarer = entrance && declarerOf(entrance);
+  return declarer?.kind === 'container' && name.startsWith(`${declarer.name.replace('/', '-')}:`);
 }
 
 /** Rounds down, so that a service that had an outage never shows 100 %. */

@@ -6,9 +6,10 @@ import { append, watcherCount } from '../kubernetes/agreement.js';
 import { workloadsKind } from '../kubernetes/workloads-record.js';
 import {
   type Entrance,
-  type EntranceList,
   entranceCountOf,
+  type EntranceList,
   entrancesKind,
+  hostScope,
   isFailing,
   maxListedEntrances,
 } from './record.js';
@@ -72,7 +73,7 @@ export function agreedEntrances({
   const counts = new Map<string, number>();
   for (const { list } of listed) counts.set(list.scope, (counts.get(list.scope) ?? 0) + 1);
   const publishers = listed.filter(
-    ({ list: { scope } }) => scope === '' || scope === ownScope || counts.get(scope) !== 1,
+    ({ list: { scope } }) => scope === hostScope || scope === ownScope || counts.get(scope) !== 1,
   );
   const key = publishers[0]?.list;
   if (key === undefined) return none;
@@ -108,7 +109,9 @@ export function controllerServices(view: FinderView): ReadonlySet<string> {
 }
 
 function stillCounts(node: NodeStatus, { scope }: EntranceList): boolean {
-  return scope === '' ? node.stopReason !== 'retired' : node.state === 'alive' || node.ageSeconds < handoverSeconds;
+  return scope === hostScope
+    ? node.stopReason !== 'retired'
+    : node.state === 'alive' || node.ageSeconds < handoverSeconds;
 }
 
 function agreeOn(publishers: readonly Publisher[]): AgreedEntrances {
@@ -118,7 +121,7 @@ function agreeOn(publishers: readonly Publisher[]): AgreedEntrances {
   const byName = new Map<string, AgreedEntrance>();
   for (const [scope, ofScope] of [...byScope].sort(([a], [b]) => (a < b ? -1 : 1))) {
     // One node of a cluster can neither invent nor hide an entrance, unless no other node lists any.
-    const quorum = scope !== '' && ofScope.length > 1 ? 2 : 1;
+    const quorum = scope !== hostScope && ofScope.length > 1 ? 2 : 1;
     for (const [given, statements] of statementsByName(ofScope)) {
       const name = byName.has(given) ? `${given}@${scope.slice(0, 4)}` : given;
       const entrance = statements.length >= quorum ? mergeOnce(name, scope, statements) : null;
@@ -135,7 +138,7 @@ function agreeOn(publishers: readonly Publisher[]): AgreedEntrances {
     .slice(0, maxTroubled);
   const watchedNames = new Set(all.flatMap(({ name, hasWorked }) => (hasWorked ? name : [])));
   const unlistedCounts = [...byScope].flatMap(([scope, ofScope]) => {
-    if (scope === '') return ofScope.map(({ list }) => list.omitted);
+    if (scope === hostScope) return ofScope.map(({ list }) => list.omitted);
     // Every prober of a cluster knows all its entrances.
     const listedCount = all.filter((entrance) => entrance.scope === scope).length;
     return ofScope.slice(0, 1).map(({ list }) => list.omitted && Math.max(0, entranceCountOf(list) - listedCount));
@@ -170,7 +173,7 @@ function mergeOnce(name: string, scope: string, statements: readonly Statement[]
 }
 
 function merge(name: string, scope: string, statements: readonly Statement[]): AgreedEntrance | null {
-  const isOfCluster = scope !== '';
+  const isOfCluster = scope !== hostScope;
   const present = isOfCluster ? statements.filter(([{ isPresent }]) => isPresent).slice(0, watcherCount) : statements;
   const probers = new Map(
     present.map(([{ id, list }, entrance]) => [id, { ...entrance, isNotifying: list.isNotifying }]),

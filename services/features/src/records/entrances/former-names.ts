@@ -6,6 +6,7 @@
  *     shop-web:8080          nas:8080, or shop-web.nas:8080 for a port at one address
  */
 import type { NodeId } from '@starling/gossip/format';
+import { declarerOf } from '@starling/contract';
 import type { FinderView } from '../finder-view.js';
 import type { AgreedEntrance } from './agreed.js';
 import { type Entrance, entrancesKind } from './record.js';
@@ -28,8 +29,8 @@ export function formerNamesOf({ isOfCluster, probers }: AgreedEntrance, node: No
 function namesOfRelease({ name, declaredBy, backend, port }: Entrance, machine: string): string[] {
   const [, site = '', path = ''] = /^([^:/]*)[^/]*(.*)$/s.exec(name) ?? [];
   // Only a web server declares with a single word, such as `nginx`.
-  if (!declaredBy.includes(' ')) return port === 80 || port === 443 ? [`${machine}:${port}${path}`] : [];
+  if (declarerOf({ declaredBy }).name === '') return port === 80 || port === 443 ? [`${machine}:${port}${path}`] : [];
   // A site of a router label has a backend, and has always had its host name.
-  const isPublishedPort = declaredBy.startsWith('container ') && backend === '';
+  const isPublishedPort = declarerOf({ declaredBy }).kind === 'container' && backend === '';
   return isPublishedPort ? [`${machine}:${port}${path}`, `${site}.${machine}:${port}${path}`] : [];
 }

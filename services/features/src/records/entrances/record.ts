@@ -8,6 +8,9 @@ import { codecOf, type Field, field } from '../fields.js';
 import { maxCounterTag, maxCounterTags } from './counter-tags.js';
 import { scopeField } from '../kubernetes/reports.js';
 
+/** The scope of the sites that one host declares. Any other scope names a Kubernetes cluster. */
+export const hostScope = '';
+
 /**
  * What an entrance has steadily answered: nothing yet, status 404, another status below 500, a page, a redirect to another site,
  * or status 401. Releases up to 0.5.0 know the last three answers as `served`.

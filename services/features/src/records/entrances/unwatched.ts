@@ -2,7 +2,7 @@
 import { groupBy } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder-view.js';
-import { type EntranceList, entrancesKind, type UnwatchedSite } from './record.js';
+import { type EntranceList, entrancesKind, hostScope, type UnwatchedSite } from './record.js';
 
 type View = Pick<FinderView, 'nodes' | 'record'>;
 
@@ -49,7 +49,7 @@ function sourcesIn({ nodes, record }: View): { isOfCluster: boolean; publishers:
     return list !== undefined && (list.notes !== undefined || list.entrances.length > 0) ? { id, list } : [];
   });
   return [...groupBy(publishers, ({ id, list }) => list.scope || id).values()].map((ofSource) => ({
-    isOfCluster: ofSource[0].list.scope !== '',
+    isOfCluster: ofSource[0].list.scope !== hostScope,
     publishers: ofSource,
   }));
 }

@@ -31,7 +31,7 @@ import { type CheckInfo, type ChecksResponse, ProblemError, type SiteSpan } from
 import { currentViewOf, type FinderView } from '../../core/finder.js';
 import { checkSettings } from '../../core/policy/check-settings.js';
 import type { EntranceSource } from '../../records/entrances/declaration.js';
-import { entrancesKind } from '../../records/entrances/record.js';
+import { entrancesKind, hostScope } from '../../records/entrances/record.js';
 import { logSettings } from '../../platform/foreign-text/settings.js';
 import { withErrorPageGate } from '../../platform/probes/error-page-gate.js';
 import { probeSettings } from '../../platform/probes/settings.js';
@@ -144,7 +144,7 @@ export const checksFeatureWith = <Table extends SettingTable>(
             source,
             mode,
             saved,
-            memory: source.scope === '' && pasts ? new HostMemory(pasts, saved.loaded?.list) : undefined,
+            memory: source.scope === hostScope && pasts ? new HostMemory(pasts, saved.loaded?.list) : undefined,
             probe: (request) => context.probes.probe({ ...request, authorities }),
           });
     const confirmer =

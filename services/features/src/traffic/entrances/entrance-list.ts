@@ -4,6 +4,7 @@ import {
   type Entrance,
   type EntranceList,
   entrancesKind,
+  hostScope,
   isFailing,
   maxListedControllers,
   maxListedUnwatched,
@@ -64,7 +65,7 @@ export function agreedPast(name: string, others: readonly ReadonlyMap<string, En
 /** Returns true if the list of a cluster has an entrance that has neither proved itself nor kept failing. */
 export function wasProvingItself(name: string, { scope, entrances, notes }: EntranceList): boolean {
   const isUnproven = entrances.some((entrance) => entrance.name === name && entrance.usual === 'none');
-  return scope !== '' && isUnproven && notes?.unwatched.some((site) => site.name === name) !== true;
+  return scope !== hostScope && isUnproven && notes?.unwatched.some((site) => site.name === name) !== true;
 }
 
 export function needsRestoring({ entrances, notes }: EntranceList): boolean {

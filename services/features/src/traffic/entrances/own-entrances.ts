@@ -12,9 +12,10 @@ import { currentViewOf } from '../../core/finder.js';
 import type { Declaration, DeclaredSites, EntranceSource } from '../../records/entrances/declaration.js';
 import {
   type Entrance,
-  type EntranceList,
   entranceCountOf,
+  type EntranceList,
   entrancesKind,
+  hostScope,
   isFailing,
 } from '../../records/entrances/record.js';
 import type { ProbeRequest, ProbeResult } from '../../platform/probes/probes.js';
@@ -271,7 +272,7 @@ export class OwnEntrances {
   onList(node: NodeId, list: EntranceList): string[] {
     const { scope, entrances } = list;
     const { self, source, clock } = this.#options;
-    if (node === self.id || scope === '' || scope !== source.scope) return [];
+    if (node === self.id || scope === hostScope || scope !== source.scope) return [];
     if (entranceCountOf(list) === 0) this.#otherLists.delete(node);
     else this.#otherLists.set(node, new Map(entrances.map((entrance) => [entrance.name, entrance])));
     if (this.#declaredNames.size === 0) return [];
@@ -369,7 +370,7 @@ export class OwnEntrances {
     const { source, clock, network, memory } = this.#options;
     const { name, variantOf } = declaration;
     const request = new EntranceRequest(inherited?.usesTls);
-    const check = checkOfEntrance({ name, ...request.routeOf(declaration) }, source.scope !== '');
+    const check = checkOfEntrance({ name, ...request.routeOf(declaration) }, source.scope !== hostScope);
     const past = new EntrancePast(inherited ?? this.#removed.get(name)?.learned, clock.now().wallMs);
     if (isAtStart && wasProvingItself(name, this.#list)) past.resumeProof(clock.now().wallMs);
     return {

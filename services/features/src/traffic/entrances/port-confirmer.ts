@@ -21,7 +21,7 @@ import { isLoopback } from '../../platform/machine/connections.js';
 import { isUnreached, type ProbeOutcome } from '../../platform/probes/outcomes.js';
 import type { Task } from '../../platform/scheduler.js';
 import { maxReachedPorts, reachedPortsKind } from '../../records/entrances/reached-ports.js';
-import { entrancesKind, isFailing } from '../../records/entrances/record.js';
+import { entrancesKind, hostScope, isFailing } from '../../records/entrances/record.js';
 import { tagOf } from '../../records/served-ports.js';
 import { entranceIntervalMs } from './entrance-checks.js';
 import { entranceTimeoutMs } from './entrance-request.js';
@@ -137,7 +137,7 @@ export class PortConfirmer {
   #portsOf(node: NodeId): number[] | undefined {
     const list = this.#surroundings.network.record(entrancesKind, node);
     if (list === undefined) return undefined;
-    const ports = new Set(list.scope === '' ? list.entrances.map(({ port }) => port) : []);
+    const ports = new Set(list.scope === hostScope ? list.entrances.map(({ port }) => port) : []);
     return [...ports]
       .sort((a, b) => Number(isUsualWebPort(b)) - Number(isUsualWebPort(a)) || a - b)
       .slice(0, maxPortsOfPeer);

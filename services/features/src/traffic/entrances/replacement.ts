@@ -3,6 +3,7 @@
  * way than the entrance does, so that entrance stays as the check's inner probe (inner-probes.ts).
  */
 import { hostName, isLoopbackName } from '@starling/contract';
+import { hostScope } from '../../records/entrances/record.js';
 import type { FeatureContext } from '../../core/feature.js';
 import { currentViewOf } from '../../core/finder.js';
 import { isSelected } from '../../core/policy/selector.js';
@@ -16,7 +17,7 @@ export function replacementTest(
   scope: string,
 ): (declaration: Declaration) => boolean {
   const checks = policy()?.checks ?? [];
-  const view = checks.length > 0 && scope === '' ? currentViewOf(network) : null;
+  const view = checks.length > 0 && scope === hostScope ? currentViewOf(network) : null;
   const taken = new Set(checks.map(({ name }) => name));
   for (const check of checks.filter(({ target }) => target.protocol.startsWith('http'))) {
     const { host, port, path } = check.target;

@@ -1,5 +1,5 @@
 /** Turns the routes of a cluster into entrances, and says why a declared site gets none. */
-import { groupBy } from '@starling/contract';
+import { declarerOf, groupBy } from '@starling/contract';
 import { counterTagOf, maxCounterTags } from '../../records/entrances/counter-tags.js';
 import { type Declaration, type DeclaredSites, wakesBackend } from '../../records/entrances/declaration.js';
 import { maxClusterEntrances, type UnwatchedReason, type UnwatchedSite } from '../../records/entrances/record.js';
@@ -72,7 +72,7 @@ export function sitesIn(
 /** During a migration, two controllers serve one host and path. The younger object gets the longer name. */
 function freeNameOf({ namespace, controller }: Claim, { name }: Declaration, rival: Declaration | undefined): string {
   if (rival === undefined) return name;
-  const isOfRival = namespaceOf(rival.declaredBy.replace(/^\w+ /, '')) === namespace;
+  const isOfRival = declarerOf(rival).namespace === namespace;
   const label = isOfRival ? (controller?.service.name.replace(/.*\//, '') ?? 'direct') : namespace;
   return entranceNameOf(`${name}@${label}`, '/');
 }

@@ -1,5 +1,5 @@
 /** Decides which sites a counter of a router stands for, and under which name people hear of its requests. */
-import { groupBy, hostName, listOf } from '@starling/contract';
+import { declarerOf, groupBy, hostName, listOf } from '@starling/contract';
 import type { FinderView } from '../../core/finder.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { withoutAddresses } from '../../platform/foreign-text.js';
@@ -12,6 +12,7 @@ import {
   type Entrance,
   type EntranceList,
   entrancesKind,
+  hostScope,
   isFailing,
   maxEntranceNameBytes,
 } from '../../records/entrances/record.js';
@@ -63,19 +64,20 @@ export class KnownSites {
       const inner = innerNameOf(check);
       if (inner !== undefined) this.#checkByInnerProbe.set(inner, check.name);
     }
-    const ofCluster = scope === '' ? [] : agreedEntrances(view).shown.filter((entrance) => entrance.scope === scope);
+    const ofCluster =
+      scope === hostScope ? [] : agreedEntrances(view).shown.filter((entrance) => entrance.scope === scope);
     const listOf = (id: string): EntranceList | [] => {
       const list = view.record(entrancesKind, id);
       return list?.scope === scope ? list : [];
     };
-    const lists = (scope === '' ? [view.asOf.node] : view.nodes.map(({ id }) => id)).flatMap(listOf);
+    const lists = (scope === hostScope ? [view.asOf.node] : view.nodes.map(({ id }) => id)).flatMap(listOf);
     // The last list of an absent prober says nothing about the present.
     const presentLists =
-      scope === '' ? lists : view.nodes.flatMap(({ id, state }) => (state === 'alive' ? listOf(id) : []));
+      scope === hostScope ? lists : view.nodes.flatMap(({ id, state }) => (state === 'alive' ? listOf(id) : []));
     this.#closed = findClosedSites(presentLists);
     this.#unproven = findUnprovenSites(presentLists);
     this.#entrances =
-      scope === '' ? (lists[0]?.entrances ?? []) : ofCluster.map(({ name, facts }) => ({ ...facts, name }));
+      scope === hostScope ? (lists[0]?.entrances ?? []) : ofCluster.map(({ name, facts }) => ({ ...facts, name }));
     this.#byBackend = groupBy(this.#entrances, ({ backend }) => backend);
     this.#byCounterTag = groupBy(ofCluster.flatMap(agreedTagsOf), ({ tag }) => tag);
     this.#untagged = new Set(
@@ -89,7 +91,7 @@ export class KnownSites {
     this.#leftOut = lists
       .flatMap(({ notes }) => notes?.unwatched ?? [])
       .filter(({ reason }) => reason === 'switched-off' || reason === 'left-out')
-      .map(({ name, declaredBy }) => (scope === '' ? name : `${declaredBy.replace(/^\w+ |\/.*/g, '')}-`));
+      .map(({ name, declaredBy }) => (scope === hostScope ? name : `${declarerOf({ declaredBy }).namespace}-`));
   }
 
   has(site: string): boolean {
@@ -269,8 +271,8 @@ function nameOfHosts(hosts: readonly string[]): string {
 }
 
 /** Returns true for the entrance of a port at which no host name is known. */
-function isBare({ declaredBy }: Entrance): boolean {
-  return declaredBy.startsWith('port ');
+function isBare(entrance: Entrance): boolean {
+  return declarerOf(entrance).kind === 'port';
 }
 
 /** Returns true for the entrance at a published port of the router's own container. */

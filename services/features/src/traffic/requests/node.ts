@@ -13,6 +13,7 @@
  */
 import { factsOf } from '@starling/contract';
 import { readBoolean, readRatio, setting, type ValidSettingValues } from '@starling/runtime';
+import { hostScope } from '../../records/entrances/record.js';
 import { noteBlindSpot } from '../../core/blind-spots.js';
 import { subjectId } from '../../core/causes/subject.js';
 import type { Feature, FeatureContext, RunningFeature } from '../../core/feature.js';
@@ -108,13 +109,13 @@ export const requestsFeature: Feature<typeof settings> = {
       noteBlindSpot(context, 'real requests', 'STARLING_REQUESTS=false', 'switched-off');
     if (!requests || (finder === null && requestsFrom === null)) return hooks;
     const own = (counting = new Counting(context, scope, finder, await context.state(requestsFile)));
-    const usualOf = scope === '' ? undefined : await openUsualShares(context, scope);
+    const usualOf = scope === hostScope ? undefined : await openUsualShares(context, scope);
     context.scheduler.every(stepMs, () => own.step(usualOf));
     return {
       ...hooks,
       series: () => own.series.readings,
       lookForHarm: (testTimeOf) => {
-        const node = scope === '' ? context.self.id : '';
+        const node = scope === hostScope ? context.self.id : '';
         const sites = new Set(own.counters.all.flatMap((counter) => counter.sites));
         if ([...sites].some((site) => testTimeOf(subjectId('check', node, site)) !== null)) own.onTrouble();
       },
@@ -167,7 +168,8 @@ class Counting {
   async step(usualOf: UsualOf | undefined): Promise<void> {
     const context = this.#context;
     const { machine, network, self, clock } = context;
-    const isSearching = this.#hasHadRouter || this.#scope !== '' || this.#stepCount++ % machine.pace(searchSteps) === 0;
+    const isSearching =
+      this.#hasHadRouter || this.#scope !== hostScope || this.#stepCount++ % machine.pace(searchSteps) === 0;
     if (isSearching) this.#found = (await this.#finder?.find()) ?? this.#found;
     const gap = this.#finder?.gap;
     noteBlindSpot(context, 'real requests of some routers', gap?.text ?? null, gap?.reason);
