@@ -117,7 +117,7 @@ export class Prober {
   }
 
   /** The published checks, each with its latest result. */
-  get results(): readonly { readonly check: ServiceCheck; readonly vote: Vote }[] {
+  get results(): readonly Readonly<Pick<Task, 'check' | 'vote' | 'attempts'>>[] {
     return this.#published;
   }
 

@@ -9,6 +9,7 @@ import type { Vote } from './record.js';
 export interface CheckResultOfNode {
   readonly check: { readonly name: string };
   readonly vote: Pick<Vote, 'outcome' | 'durationMs'>;
+  readonly attempts: { readonly isDown: boolean };
 }
 
 export class CheckSeries {
@@ -17,7 +18,7 @@ export class CheckSeries {
   /** Returns `starling.check.up` and `starling.check.duration` of each check that this node probes. */
   readings(results: readonly CheckResultOfNode[], typedChecks: readonly { readonly name: string }[]): SeriesReading[] {
     const typedNames = new Set(typedChecks.map(({ name }) => name));
-    return results.flatMap(({ check, vote: { outcome, durationMs } }) => {
+    return results.flatMap(({ check, attempts, vote: { outcome, durationMs } }) => {
       const gauge = { attributes: { check: check.name }, type: 'gauge' } as const;
       const metrics = this.#metrics.get(check) ?? {
         up: { ...gauge, name: 'starling.check.up', unit: '1' },
@@ -25,7 +26,8 @@ export class CheckSeries {
       };
       this.#metrics.set(check, metrics);
       const source = typedNames.has(check.name) ? 'checks' : sitesSource;
-      const hasPassed = outcome === 'passed';
+      // A vote stays good during an allowed outage, although the probes fail.
+      const hasPassed = outcome === 'passed' && !attempts.isDown;
       return [
         { metric: metrics.up, value: isConclusive(outcome) ? Number(hasPassed) : undefined, source },
         { metric: metrics.duration, value: hasPassed ? durationMs / 1_000 : undefined, source },
