@@ -79,6 +79,15 @@ export const consumersFeature: Feature<typeof settings> = {
       if (top !== inSeries?.top) {
         inSeries = { top, atMs: nowMs };
         series.update(monitor.services(), machine.engine.listed ?? []);
+        const lacksMemory =
+          series.readings.length > 0 &&
+          series.readings.every(({ metric, value }) => metric.unit !== 'By' || value === undefined);
+        noteBlindSpot(
+          context,
+          'memory of services',
+          lacksMemory ? 'their control groups have no memory controller' : null,
+          'not-measured',
+        );
       }
       // While the scans fail, the usage is unknown.
       return nowMs - inSeries.atMs > 3 * machine.pace(scanIntervalMs) ? [] : series.readings;

@@ -62,9 +62,13 @@ function pageSource(plan: PagePlan, probes: SourceTools['probes']): CountSource 
   };
 }
 
+/** A site without visitors logs its first line at the next probe, which comes within this time. */
+const firstLineMs = 120_000;
+
 /** The images of nginx and Apache write their access log to the standard output, between the lines of their error log. */
 function outputSource(unit: string, { engine, clock }: Machine): CountSource {
   const counter = new LogCounter('output', commonFormat, []);
+  const firstLineDueAtMs = clock.now().monotonicMs + firstLineMs;
   let fromMs: number | undefined;
   return {
     read: async () => {
@@ -76,6 +80,7 @@ function outputSource(unit: string, { engine, clock }: Machine): CountSource {
         return { counters: [], gap: { reason: 'requests-unreadable', text: 'the engine gives no log' } };
       counter.write(entries.map(({ atMs, line }) => (atMs >= startMs && atMs < untilMs ? `${line}\n` : '')).join(''));
       const counters = counter.take();
+      if (!counter.hasReadLine && clock.now().monotonicMs < firstLineDueAtMs) return { counters: [] };
       if (!counter.hasReadLine)
         return { counters: [], gap: { reason: 'log-format', text: 'its output has had no line of an access log' } };
       return { counters, gap: entries.length >= maxOutputLines ? flood : undefined };
