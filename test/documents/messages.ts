@@ -82,7 +82,7 @@ function lifeWithHarmOf(finding: Finding, harm: Finding): string {
   } as const;
   const victim = { ...harm, causeKey: finding.key, certainty: 'certain' } as const;
   const [leading = finding] = withHarmsAndLeads([finding, victim], new Graph({ nodes: [] }, []));
-  const affected = describeAffected([harm], finding);
+  const affected = describeAffected([harm], finding, { when: 'until then' });
   return [
     print('First', { finding, status: 'begun' }),
     print('Update', { finding: leading, status: 'begun', note: 'new-harm', isUpdate: true, incident }),

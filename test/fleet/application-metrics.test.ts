@@ -50,8 +50,17 @@ story(
       /metrics of shop\/db.*must begin with a port.*Correct the label/s,
     );
 
+    await fleet.api('addMark', { query: { text: 'while the queue is long' } });
     await fleet.apply(parse(policy) as object);
     await expectMessages([/queue_length.*shop\/web.* 218/], '3m');
+    const [incident] = (await fleet.api('listWholeIncidents')).incidents;
+    const { report } = await fleet.api('getIncidentReport', { params: { id: incident?.id ?? '' } });
+    expect(report).toMatchObject({
+      rows: [{ name: 'shop/web' }],
+      series: [{ metric: 'queue_length', threshold: expect.any(Number) as number }],
+      charts: [],
+    });
+    expect(report.events.filter(({ type }) => type === 'change')).toEqual([]);
     engine.labels.delete('db');
     engine.play(5_000);
     await fleet.run('3m');

@@ -165,6 +165,10 @@ it('ten deployments send nothing, are changes, and leave the edges in place', as
   expect(changes.map(({ text }) => text)).toContainEqual(
     expect.stringMatching(/^container shop\/db was rolled out: its image went from shop:\d+ to shop:\d+$/),
   );
+  const ofSite = await fleet.api('getServicePast', { query: { subject: 'check//shop' } });
+  expect(ofSite.services).toEqual(expect.arrayContaining(['shop/web', 'shop/db']));
+  expect(ofSite.changes).toEqual(expect.arrayContaining(changes.filter(({ type }) => type === 'rollout')));
+  await expect(fleet.api('getServicePast', { query: { subject: 'shop' } })).rejects.toThrow('expected an id');
   expect(JSON.stringify(await fleet.api('getGraph'))).toMatch(
     /"from":"[^"]*container shop\/web","to":"[^"]*container shop\/db"/,
   );

@@ -65,7 +65,7 @@ it('a hang and the errors after it are one incident, whose report has both with 
   expect(report.events.filter(({ type }) => type === 'lead').map(({ text }) => text)).toEqual(
     expect.arrayContaining(['postgresql on db-1 keeps its clients waiting', 'postgresql on db-1 logs new errors']),
   );
-  expect(markdown).toMatch(/^- Lead: postgresql on db-1 logs new errors/m);
+  expect(markdown).toMatch(/^- postgresql on db-1 logs new errors/m);
   expect(markdown).not.toMatch(/Cause:|because|[Nn]o sign of/);
   const [hang, errors] = report.rows.find(({ role }) => role === 'cause')?.spans ?? [];
   expect([hang?.text, errors?.text], markdown).toEqual([
@@ -110,7 +110,7 @@ it('a locked database is the first lead of the shop, with its evidence, for as l
   const id = fleet.findings().find(({ role }) => role === 'cause')?.incident ?? '';
   const { output } = await runCommand(fleet.machine('lb-1'), ['incidents', id]);
   expect(output).toMatch(/On the path +shop on app-1: waits for postgresql \(up to/);
-  expect(output).toMatch(/First command +on db-1: journalctl -u postgresql.service --since "[\d-]+ \d\d:\d\d UTC"/);
+  expect(output).toMatch(/To run +Try first, on db-1: journalctl -u postgresql.service --since "[\d-]+ \d\d:\d\d UTC"/);
 
   await fleet.run('5m');
   expect(fleet.takeTexts()).toEqual([]);

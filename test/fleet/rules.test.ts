@@ -97,7 +97,7 @@ story(
     const { incidents } = await fleet.api('listIncidents', { query: { cause: 'queue-full' } });
     expect(incidents).toMatchObject([{ outcome: 'resolved', worstValue: 9, source: 'observed' }]);
     const { output } = await starling('incidents', incidents[0]?.id ?? '');
-    expect(output).toMatch(/^host-1: The queue is full\n\nWhy +Threshold: above 1\n[^]*\nWhat to do +`starling rules`/);
+    expect(output).toMatch(/^host-1: The queue is full\n\nWhy +Threshold: above 1\n[^]*\nWhat to do +To change a rule/);
   },
 );
 

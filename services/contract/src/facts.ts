@@ -10,6 +10,8 @@ export interface Facts {
   readonly threshold?: number;
   /** The threshold with its direction and unit, such as `above 90.0 %`. */
   readonly thresholdText?: string;
+  /** Set if the threshold limits the increase of a counter, and not its rate. */
+  readonly thresholdOf?: 'increase';
   /** Set if a source of metrics has failed by not answering in time. */
   readonly failure?: 'timeout';
   /** The program that uses most of a resource. */

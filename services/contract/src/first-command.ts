@@ -2,6 +2,7 @@
  * Chooses the first command to try for the cause of an incident. Every command only reads.
  * No command is one of Starling, which a host with Docker Compose or Kubernetes lacks. A message links to its page instead.
  */
+import { declarerOf } from './declarer.js';
 import { factsOf } from './facts.js';
 import type { GraphResponse } from './routes/graph.js';
 import type { Finding } from './types.js';
@@ -98,9 +99,9 @@ export function firstCommandOf(
         ?.to.replace(/^unit\/\w+\//, '');
       const unit = evidence['unit'] ?? needed;
       if (unit !== undefined) return logOf(String(unit));
-      // Without a unit, the connections show who waits, and the whole journal may show why a program has ended.
+      // Without a unit, the listening socket names the program, and the whole journal may show why a program has ended.
       const isRunning = ['service-waiting', 'service-frozen', 'port-stalled'].includes(finding.cause);
-      return isRunning ? on(machine, `ss -tinp sport = :${name}`, name) : on(machine, `journalctl ${span}`, name);
+      return isRunning ? on(machine, `ss -ltnp sport = :${name}`, name) : on(machine, `journalctl ${span}`, name);
     }
     case 'endpoint':
       return on(machine, `ss -tinp dport = :${name}`, name);
@@ -127,7 +128,8 @@ export function firstCommandOf(
       return on('', `ping -c 3 ${machine}`, machine);
     case 'path': {
       if (finding.cause === 'route-broken') {
-        const [, kind = '', namespace = '', route = ''] = /^(\w+) ([^/]+)\/(.+)$/.exec(finding.name) ?? [];
+        const { kind, namespace, name: object } = declarerOf({ declaredBy: finding.name });
+        const route = object.slice(namespace.length + 1);
         return on('', `kubectl -n ${namespace} describe ${kind.toLowerCase()} ${route}`, namespace, kind, route);
       }
       // The interfaces of an arbitrary machine say nothing about a path.

@@ -36,7 +36,7 @@ it('an older fault is named without words that read as a recovery', () => {
 
 it('a workload that is listed as affected is not also at risk', () => {
   const cause = { ...causeIn('queue'), atRisk: ['shop/web', 'shop/worker'] };
-  expect(describeSurroundings(cause, 'Affected: shop/web-2, shop/worker and 2 more')).toEqual(['At risk: shop/web']);
+  expect(describeSurroundings(cause, ['shop/web-2', 'shop/worker'])).toEqual(['At risk: shop/web']);
   expect(describeSurroundings(cause, 'Affected: shop/worker and shop/web')).toEqual([]);
   expect(describeSurroundings(cause, 'Affected: shop/web. Affected for a short time: shop/worker')).toEqual([]);
 });

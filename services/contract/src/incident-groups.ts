@@ -67,8 +67,18 @@ export function isPartOfCause(victim: Finding, cause: Finding | undefined): bool
   );
 }
 
+interface AffectedWords {
+  readonly isAlso?: boolean;
+  /** Such as `until then`. */
+  readonly when?: string;
+}
+
 /** Returns a line such as `Affected: checkout, shop, app on 2 machines, the job orders`, or '' without victims. */
-export function describeAffected(victims: readonly Finding[], cause?: Finding): string {
+export function describeAffected(
+  victims: readonly Finding[],
+  cause?: Finding,
+  { isAlso = false, when = '' }: AffectedWords = {},
+): string {
   // The cause names its machine already, so a victim that has no other name than that machine adds nothing.
   const isOwnMachine = (victim: Finding): boolean =>
     victim.node !== '' && victim.node === cause?.node && labelOf(victim) === victim.name;
@@ -79,7 +89,8 @@ export function describeAffected(victims: readonly Finding[], cause?: Finding): 
   const names = namesOfAffected(affected);
   const more = names.length > maxAffectedNames ? ` and ${formatCount(names.length - maxAffectedNames)} more` : '';
   const isProbable = affected.every(({ certainty = 'certain' }) => certainty !== 'certain');
-  return `${isProbable ? 'Probably affected' : 'Affected'}: ${names.slice(0, maxAffectedNames).join(', ')}${more}`;
+  const [certain, probable] = isAlso ? ['Also affected', 'Probably also affected'] : ['Affected', 'Probably affected'];
+  return `${isProbable ? probable : certain}${when && ` ${when}`}: ${names.slice(0, maxAffectedNames).join(', ')}${more}`;
 }
 
 /** Leaves out the harm that the title names. The probes and the real requests of one site are two findings about that harm. */
@@ -89,20 +100,28 @@ export function victimsBeyondTitle(victims: readonly Finding[], cause: Finding):
 }
 
 /** Returns a line such as `Also affected: checkout`, which leaves out the harm that the title of the incident names. */
-export function describeAlsoAffected(victims: readonly Finding[], cause: Finding, namesOwnCheck = false): string {
-  const line = describeAffected(victimsBeyondTitle(victims, cause), namesOwnCheck ? undefined : cause);
-  if (cause.harm === undefined) return line;
-  return line.replace(/^Affected/, 'Also affected').replace(/^Probably/, 'Probably also');
+export function describeAlsoAffected(
+  victims: readonly Finding[],
+  cause: Finding,
+  namesOwnCheck = false,
+  when = '',
+): string {
+  const words = { isAlso: cause.harm !== undefined, when };
+  return describeAffected(victimsBeyondTitle(victims, cause), namesOwnCheck ? undefined : cause, words);
 }
 
 /**
  * Returns the lines that follow the victims of an open incident: the line in the cause's log, the services of a
  * lost machine, the checks at risk, and the faults that do not explain the incident.
- * @param affected the line of `describeAffected` above these lines, whose names are not repeated as at risk
+ * @param affected the names of the victims, which are not repeated as at risk. A message that release 0.7.0 has queued
+ *   has only the line of `describeAffected`.
  */
-export function describeSurroundings(finding: Finding, affected = ''): string[] {
+export function describeSurroundings(finding: Finding, affected: readonly string[] | string = []): string[] {
   const { text, evidence, alsoOpen, examined = [], harm, leads, possiblyRelated } = finding;
-  const listed = [harm?.name, ...affected.split(/[:,.] | and (?:\S+ more)?/)];
+  const listed = [
+    harm?.name,
+    ...(typeof affected === 'string' ? affected.split(/[:,.] | and (?:\S+ more)?/) : affected),
+  ];
   const atRisk = finding.atRisk?.filter((other) => !listed.includes(other)) ?? [];
   const line = examined.find(({ role }) => role === 'cause')?.lines[0];
   return [

@@ -13,7 +13,7 @@ import type { FirstCommand } from './first-command.js';
 import { describeSurroundings } from './incident-groups.js';
 import { isOnlyLead, type Lead, maxLeadsInMessage } from './leads.js';
 import { printable } from './printable.js';
-import { describeBelowTitle, describeFinding, describeTitle, type WordedFinding } from './statement.js';
+import { describeBelowTitle, describeFinding, describeTitle, isOfUser, type WordedFinding } from './statement.js';
 import type { Finding } from './types.js';
 
 export interface IncidentRow {
@@ -33,6 +33,8 @@ export interface RowOptions {
   readonly start?: string | undefined;
   /** The line that lists the victims. */
   readonly affected?: string | undefined;
+  /** The names of these victims, which are more than at risk. */
+  readonly affectedNames?: readonly string[] | undefined;
   readonly firstCommand?: FirstCommand | null;
   readonly maxLeads?: number;
 }
@@ -47,9 +49,10 @@ export function rowsOfIncident(findings: readonly [Finding, ...Finding[]], optio
   const { harm, lastKnown, evidence } = finding;
   const isAlone = findings.length === 1;
   const leads = isAlone ? (finding.leads ?? []).slice(0, maxLeads) : [];
-  // The title of a site that runs on one machine has that machine, and the rows name only other machines.
-  const isLocalSite = harm === undefined ? evidence['check'] !== undefined : harm.node === finding.node;
-  const named = title !== undefined && isAlone && isLocalSite && finding.node !== '' ? finding.name : '';
+  // The title of a user's rule, or of a site on one machine, has that machine, and the rows name only other machines.
+  const isMachineNamed =
+    harm === undefined ? evidence['check'] !== undefined || isOfUser(finding) : harm.node === finding.node;
+  const named = title !== undefined && isAlone && isMachineNamed && finding.node !== '' ? finding.name : '';
   const placeOf: PlaceOf = (machine = '') => (machine === '' || machine === named ? '' : `, on ${machine}`);
   const victims = rowOf('visitors', affected);
   const opening =
@@ -59,12 +62,12 @@ export function rowsOfIncident(findings: readonly [Finding, ...Finding[]], optio
           rowOf('visitors', describeBeyond(title, harm ?? finding, start)),
           victims,
           rowOf('why', describeCause(title, finding)),
-          ...leads.map((lead, i) => rowOf(typeOf(lead), describeLeadBeyond(title, lead, i === 0))),
+          ...leads.map((lead) => rowOf(typeOf(lead), describeLeadBeyond(title, lead, finding))),
         ];
   const context = [
     lastKnown === undefined ? '' : `Last reported: ${lastKnown.join(', ')}`,
     harm === undefined && evidence['thresholdText'] !== undefined ? `Threshold: ${evidence['thresholdText']}` : '',
-    ...(isAlone ? describeSurroundings(finding, affected) : []),
+    ...(isAlone ? describeSurroundings(finding, options.affectedNames ?? affected) : []),
   ].map((text) => rowOf('why', text));
   const isChange = ({ type }: IncidentRow): boolean => title !== undefined && type === 'changed';
   return [
@@ -107,12 +110,12 @@ function describeCause(title: string, finding: Finding): string {
   return facts && `${finding.harm?.link === 'cause' ? 'Cause' : 'Probable cause'}: ${facts}`;
 }
 
-function describeLeadBeyond(title: string, lead: Lead, isFirst: boolean): string {
-  const { text } = lead;
-  if (typeOf(lead) === 'changed') return title.includes(text.slice(text.indexOf(': ') + 2)) ? '' : text;
-  // The length of a wait is worth no row of its own, and the evidence of the report has that figure.
-  if (isFirst && title.includes(text.replace(/ \(up to [^)]*\)$/, ''))) return '';
-  return text.startsWith('Possibly') ? text : `Lead: ${text}`;
+function describeLeadBeyond(title: string, lead: Lead, { about, statement }: Finding): string {
+  if (!title.includes(lead.title)) return lead.text;
+  // The length of a wait is worth no row of its own, and the report has that figure.
+  const hasDetail = about !== undefined && lead.about === about && Boolean(statement?.detail ?? statement?.remark);
+  const addsNothing = lead.text === lead.title || (lead.type === 'wait' && !hasDetail);
+  return addsNothing ? '' : (lead.belowTitle ?? lead.text);
 }
 
 /** Leads have their changes already. What several machines share comes last, because each machine's own change tells more. */

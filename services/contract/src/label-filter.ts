@@ -27,6 +27,11 @@ export function readFilter(text: string): ReadFilter {
   return { ok: true, value: conditions };
 }
 
+/** Returns the filter that selects the series in which the label has one of these values. */
+export function filterOf(label: string, values: readonly string[]): string {
+  return [...new Set(values)].map((value) => `${label}=${JSON.stringify(value)}`).join(',');
+}
+
 function unquote(text: string): string | null {
   try {
     return JSON.parse(text) as string;
@@ -47,4 +52,17 @@ export function patternsOf(conditions: readonly LabelCondition[]): Record<string
   for (const { label, value, isPrefix } of conditions)
     patterns.set(label, [...(patterns.get(label) ?? []), isPrefix ? `${value}*` : value]);
   return Object.fromEntries(patterns);
+}
+
+/** Returns the name under which the line of one series travels between nodes, such as `class=5xx, site=shop`. */
+export function encodeLineName(labels: Readonly<Record<string, string>>): string {
+  return Object.entries(labels)
+    .map(([label, value]) => `${label}=${value}`)
+    .sort()
+    .join(', ');
+}
+
+/** Returns the labels in a name of `encodeLineName`, without their values. */
+export function decodeLineLabels(lineName: string): string[] {
+  return [...lineName.matchAll(/(?:^|, )([\w.]+)=/g)].map(([, label = '']) => label);
 }

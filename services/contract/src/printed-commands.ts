@@ -75,7 +75,7 @@ export const printedCommands = {
     host: step(withOperatorKey, `starling receivers ${exampleReceiver}`),
     // A member chooses its own name, so no command takes a host from the names of the senders.
     compose: step(
-      'Run this on each host that is to send, beside compose.yaml:',
+      'Run this in the folder of Starling on each host that is to send. Earlier settings stay:',
       `STARLING_NOTIFY=${exampleReceiver} docker compose up -d`,
     ),
     kubernetes: ({ helmRelease }) => [helmStep(helmRelease, 'node.notify.addresses', [exampleReceiver])],
@@ -85,7 +85,10 @@ export const printedCommands = {
     host: (input) => [
       { lead: 'For each of these machines, run this where the operator key is:', text: `${inviteOf(input)} --logs` },
     ],
-    compose: step('Run this on each of these hosts, beside compose.yaml:', 'STARLING_LOGS=true docker compose up -d'),
+    compose: step(
+      'Run this in the folder of Starling on each of these hosts. Earlier settings stay:',
+      'STARLING_LOGS=true docker compose up -d',
+    ),
   },
   testReceivers: {
     host: onSender('starling notify test'),
@@ -97,7 +100,7 @@ export const printedCommands = {
   signIn: {
     host: step('Run this on your computer, and scan its QR code or open its link:', 'starling sign-in'),
     compose: step(
-      'Run this on the host, beside compose.yaml, and scan its QR code or open its link:',
+      'Run this on the host, in the folder of Starling, and scan its QR code or open its link:',
       'docker compose exec ui starling sign-in',
     ),
     kubernetes: (input) => {

@@ -80,7 +80,8 @@ export function printedUnit(unit: string, name: string): string {
 }
 
 function percentOf(share: number, unit: string): string {
-  if (unit === 's/s' && share > 0 && share < 1e-4) return '<0.01';
+  if (unit === 's/s' && share > 0 && share < 1e-2)
+    return share < 1e-4 ? '<0.01' : String(Number((share * 100).toFixed(2)));
   // Shares travel rounded to a thousandth, so `0.100 %` would suggest a precision that they do not have.
   return threeDigits(share * 100).replace(/^(0\.\d+?)0+$/, '$1');
 }

@@ -145,7 +145,7 @@ export function describeInRow(finding: WordedFinding, names: readonly string[], 
 }
 
 /** A rule of a user has no phrase of its own, so its text is its title. */
-function isOfUser({
+export function isOfUser({
   cause,
   phrase,
 }: {

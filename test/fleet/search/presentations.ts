@@ -10,8 +10,6 @@ import {
 import { attentionOf } from '../../../ui/src/domain/attention.js';
 import { viewOfSnapshot } from '../../../ui/src/domain/network-view.js';
 import { nodeOf, snapshotOf } from '../../../ui/src/domain/sample-network.fixture.js';
-import { changesOfService } from '../../../ui/src/domain/service-changes.js';
-import { scopeOf } from '../../../ui/src/domain/service-scope.js';
 import { runCommand } from '../rig/command-line.js';
 import type { Fleet } from '../rig/fleet.js';
 
@@ -33,7 +31,7 @@ export async function comparePresentations(fleet: Fleet): Promise<Comparison[]> 
     const { report } = await fleet.api('getIncidentReport', { params: { id: incident.id } });
     comparisons.push(
       ...(await compareLists(fleet, incident, report)),
-      ...compareMessages(fleet, incident, report),
+      ...(await compareMessages(fleet, incident, report)),
       ...(await compareOpenIncident(fleet, incident, report)),
     );
   }
@@ -61,7 +59,11 @@ async function compareLists(fleet: Fleet, incident: WholeIncident, report: Incid
   ];
 }
 
-function compareMessages(fleet: Fleet, { id, title, cause }: WholeIncident, report: IncidentReport): Comparison[] {
+async function compareMessages(
+  fleet: Fleet,
+  { id, title, cause }: WholeIncident,
+  report: IncidentReport,
+): Promise<Comparison[]> {
   const messages = fleet.webhookBodies.flatMap(({ findings: [finding], ...body }) =>
     finding?.incident === id && finding.key === cause.finding.key && finding.role === 'cause'
       ? { ...body, finding }
@@ -71,6 +73,7 @@ function compareMessages(fleet: Fleet, { id, title, cause }: WholeIncident, repo
   if (alert === undefined) return [];
   const { durationSeconds } = messages.at(-1)?.finding ?? {};
   const reported = [...(report.overview ?? []), ...report.events].map(({ text }) => text);
+  const onPage = await changesOnPage(fleet, alert.finding);
   // A message shortens a long title, and counts its further incidents.
   const sentTitle = alert.title.replace(/^\w+: /, '').replace(/, and \d+ more$/, '');
   return [
@@ -86,6 +89,7 @@ function compareMessages(fleet: Fleet, { id, title, cause }: WholeIncident, repo
     ),
     ...(durationSeconds === undefined ? [] : [near('the duration in the end', durationSeconds, cause.durationSeconds)]),
     ...changesOf(alert.finding).map((change) => containing('a sent change in the report', reported, change)),
+    ...changesOf(alert.finding).map((change) => containing("a sent change on the service's page", onPage, change)),
   ];
 }
 
@@ -111,12 +115,13 @@ async function compareOpenIncident(
   ];
 }
 
-async function changesOnPage(fleet: Fleet, { about = '', node }: Finding): Promise<string[]> {
-  const graph = await fleet.api('getGraph');
-  const { changes } = await fleet.api('listChanges');
-  const { members } = scopeOf(graph, about);
-  const hosts = [node, ...members.map((member) => member.node)].filter((id) => id !== '');
-  return changesOfService(changes, graph, [about, ...members.map(({ id }) => id)], hosts).map(({ text }) => text);
+/** Returns the changes on the page of the service with which the title of an incident begins. */
+async function changesOnPage(fleet: Fleet, { about, node, harm }: Finding): Promise<string[]> {
+  const { incidents } = await fleet.api('listWholeIncidents');
+  const harmed = incidents.flatMap(({ victims }) => victims).find(({ finding }) => finding.key === harm?.key);
+  const subject = harmed?.finding.about ?? about ?? `machine/${node}/`;
+  const { changes } = await fleet.api('getServicePast', { query: { subject } });
+  return changes.map(({ text }) => text);
 }
 
 /** Returns the changes that a message or a card names. */

@@ -141,6 +141,7 @@ interface ListedFields {
     | 'queues.announcement.finding'
     | 'queues.announcement.incident'
     | 'queues.announcement.incident.affected'
+    | 'queues.announcement.incident.affectedNames'
     | 'queues.announcement.incident.alsoAffected'
     | 'queues.announcement.incident.causeKey'
     | 'queues.announcement.incident.id'
@@ -176,7 +177,7 @@ interface ListedFields {
     | `harm.${'durationSeconds' | 'key' | 'link' | 'name' | 'node' | 'since' | 'statement' | 'text'}`
     | `harm.statement.${keyof NonNullable<Finding['statement']>}`
     | 'leads'
-    | `leads.${'about' | 'machine' | 'text' | 'time' | 'title' | 'type' | 'wayBack' | 'wayBack.command' | 'wayBack.text'}`
+    | `leads.${'about' | 'belowTitle' | 'machine' | 'text' | 'time' | 'title' | 'type' | 'wayBack' | 'wayBack.command' | 'wayBack.text'}`
     | `${'leads' | 'changes' | 'otherChanges'}.wayBack.${'isHistory' | 'note'}`
     | `${'changes' | 'otherChanges'}.owners`
     | 'possiblyRelated'

@@ -59,7 +59,7 @@ describe.skipIf(browserSkipReason !== '')(`The daily tasks${browserSkipReason}`,
   it('the button of an incident shows the change, makes it once the gateway has an editor, and the list undoes it', async () => {
     const page = await open('?incident=all&when=last+month');
     await page.getByRole('link', { name: /db-1.* full/ }).press('Enter');
-    const button = page.getByRole('button', { name: 'Do not alert me about this again…' });
+    const button = page.getByRole('button', { name: 'Mute…', exact: true });
     const dialog = page.getByRole('dialog', { name: /alert me about this again/i });
     await button.press('Enter');
     await dialog.getByText('Add these lines to the file in STARLING_POLICY:').waitFor();

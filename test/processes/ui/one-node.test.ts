@@ -109,9 +109,7 @@ describe.skipIf(browserSkipReason !== '')(`A person${browserSkipReason}`, () => 
     fillQueues(node, { '<b>a</b>': 7 });
     const { page, complaints } = await openSignedIn('?view=table');
     const row = page.getByRole('button', { name: /Queue <b>a<\/b> is full/ });
-    expect(await row.locator('[data-row=changed]').innerText()).toMatch(
-      / before: somebody announced "<b>deploy 42<\/b>"$/,
-    );
+    expect(await row.locator('[data-row=changed]').innerText()).toMatch(/ before: "<b>deploy 42<\/b>" was marked$/);
     await row.click();
     expect(await page.getByTestId('changes').innerText()).toMatch(/\d\d:\d\d +"<b>deploy 42<\/b>" was marked/);
     await page.getByRole('button', { name: '1 y', exact: true }).click();
@@ -121,9 +119,9 @@ describe.skipIf(browserSkipReason !== '')(`A person${browserSkipReason}`, () => 
     await expect.poll(() => page.url(), { timeout: deadlineMs }).toContain('range=1y');
 
     const content = page.getByTestId('incidents');
-    await page.getByRole('link', { name: /^Advice for host-1: Queue/ }).click();
+    await page.getByRole('link', { name: /^Report of host-1: Queue/ }).click();
     await page.getByRole('heading', { name: 'host-1: Queue <b>a</b> is full' }).waitFor();
-    expect(await content.innerText()).toMatch(/since .*still open[^]*What to do\s+starling rules shows/);
+    expect(await content.innerText()).toMatch(/since .*still open[^]*What to do\s+To change a rule/);
     const address = page.url();
     fillQueues(node, { '<b>a</b>': 0 });
     await page.getByRole('link', { name: 'Incidents' }).first().click();

@@ -170,7 +170,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
       .waitFor({ state: 'attached' });
     await page.getByRole('link', { name: 'Report' }).press('Enter');
     await waitForText(page, 'chain', /^shop.*database\s+node-5, port \d+.*Cause: /s);
-    await waitForText(page, 'changes-lane', /somebody announced "deploy 42" on node-5/);
+    await waitForText(page, 'changes-lane', /"deploy 42" was marked on node-5/);
     // The time of the message is unknown if its sender has only just joined, and a figure then names the delivery.
     await waitForText(page, 'incidents', /sent by node-\d to .*webhook 127\.0\.0\.1/);
     const [{ sender = '' } = {}] = receiver.about('node-5', 'port-closed');

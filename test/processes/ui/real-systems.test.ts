@@ -42,7 +42,7 @@ describe.skipIf(browserSkipReason !== '')(`The first screen${browserSkipReason}`
     await page.getByRole('heading', { name: 'shop/db on nas' }).waitFor();
     await page
       .getByTestId('service-facts')
-      .filter({ hasText: /stopped at .*postgres:16\s*Restarts\s*0/s })
+      .filter({ hasText: /stopped at .*postgres:16\s*Automatic restarts\s*0/s })
       .waitFor();
   });
 

@@ -318,11 +318,8 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
       const page = await open(standIn());
       await page.getByRole('link', { name: 'Report' }).press('Enter');
       await waitForText(page, 'h1', /^\w+ is down, (?:probably )?because postgresql on db-1 is down$/);
-      await waitForText(
-        page,
-        '[data-testid=overview]',
-        /ause: port 5432 .*postgresql-16 .*journalctl -u postgresql\.service/s,
-      );
+      await waitForText(page, '[data-testid=overview]', /ause: port 5432 .*postgresql-16 /s);
+      await waitForText(page, '[data-testid=advice]', /journalctl -u postgresql\.service/);
       await waitForText(
         page,
         '[data-testid=chain]',
@@ -336,7 +333,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
       await waitForText(
         page,
         'article',
-        /Cause: postgresql on db-1 is down: port 5432.*certificate until .* \(59 days\).*30 days\s*99\.9\d %/s,
+        /is down, (?:probably )?because postgresql on db-1 is down.*certificate until .* \(59 days\).*30 days\s*99\.9\d %/s,
       );
       await expectReadable(page);
       await page.keyboard.press('Escape');

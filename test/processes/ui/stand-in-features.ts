@@ -111,7 +111,13 @@ export function featuresOf(
   }
   const policy = (): unknown => ({ checks: [...(shop?.assignment.keys() ?? [])] });
   // The routes that only read need no other part of the context.
-  const context = { network: state, self, clock: state, policy } as unknown as FeatureContext;
+  const context = {
+    network: state,
+    self,
+    clock: state,
+    policy,
+    graph: () => findings.graph(),
+  } as unknown as FeatureContext;
   const { listExpectations } = expectationHandlers(context, {} as RetireRequests);
   const listChecks = (): ChecksResponse => {
     const view = finderViewOf({ asOf: state.asOf(), nodes: state.statuses(), record: state.record.bind(state) });
@@ -121,7 +127,7 @@ export function featuresOf(
   const handlers: Partial<RouteHandlers> = {
     ...(listExpectations && { listExpectations }),
     ...coverageHandlers({ ...context, findings: () => findings.current(), countExpected }),
-    listChanges: changeHandlers(context, () => Promise.resolve()).listChanges,
+    ...changeHandlers(context, () => Promise.resolve()),
     ...seriesHandlersOf(shop, ownView),
     listChecks,
     getCheck: ({ params }) => {
@@ -142,7 +148,13 @@ export function featuresOf(
     testNotifications: () => ({ asOf: state.asOf(), sinks: shopReceivers.map((name) => ({ name, error: null })) }),
     tryCheck: ({ query }) => {
       const reason = query.url?.endsWith('/health') ? null : 'HTTP status 404';
-      return { asOf: state.asOf(), hasPassed: reason === null, reason, durationSeconds: 0.042 };
+      return {
+        asOf: state.asOf(),
+        hasPassed: reason === null,
+        reason,
+        status: reason === null ? 200 : 404,
+        durationSeconds: 0.042,
+      };
     },
     listWorkloads: () => ({ state: workloads.length > 0 ? 'listed' : 'off', workloads }),
     listPods: ({ query }) => podsOf(workloads.find(({ namespace, name }) => `${namespace}/${name}` === query.workload)),

@@ -35,6 +35,7 @@ import {
   type SchedulingResponse,
   type WholeIncidentsResponse,
   type WorkloadsResponse,
+  type ServicePast,
   type Session,
   type SilencesResponse,
   type AcknowledgeResponse,
@@ -82,6 +83,8 @@ export class GatewayApiError extends Error {
   override readonly name = 'GatewayApiError';
   /** The status of the response; null if there was no response. */
   status: number | null = null;
+  /** The `type` of the problem in the response. */
+  problemType: string | undefined;
 }
 
 /** Also what a node answers to a request for something that it is too old to know. */
@@ -142,6 +145,7 @@ export async function request<T>(
       `The response did not come from the gateway (status ${response.status}). Check the proxy in front of it.`,
   );
   error.status = response.status;
+  error.problemType = problem?.type;
   throw error;
 }
 
@@ -209,6 +213,8 @@ export const fetchChanges = (id: string, from: string | null): Promise<ChangesRe
   requestIfServed(urlOf(changesPath, from, { node: id, from: '366d' }));
 export const fetchRecentChanges = (from: string | null, since: string): Promise<ChangesResponse | null> =>
   requestIfServed(urlOf(changesPath, from, { from: since }));
+export const fetchServicePast = (subject: string, from: string | null, since: string): Promise<ServicePast | null> =>
+  requestIfServed(urlOf('/v1/services/past', from, { subject, from: since }));
 export const fetchDecodedRecord = (id: string, kind: string, from: string | null) =>
   request<DecodedRecordResponse>(urlOf(paths.decodedRecord(id, kind), from));
 export const fetchLinks = (from: string | null) => request<NetworkResponse>(urlOf(paths.network, from));

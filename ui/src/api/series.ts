@@ -1,13 +1,13 @@
 /** Requests for the series that the machines keep. Each request makes the shown node ask other machines. */
 import type { SeriesListResponse, SeriesResponse } from '@starling/contract';
-import { isNotFound, request, urlOf } from './rest.js';
+import { type GatewayApiError, isNotFound, request, urlOf } from './rest.js';
 
 /** Resolves to null if the node is too old to have the route. An empty field is left out. */
 function ask<Answer>(path: string, from: string | null, fields: Record<string, string>): Promise<Answer | null> {
   const given = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== ''));
   return request<Answer>(urlOf(path, from, given)).catch((error: unknown) => {
-    // An unknown machine is also answered with 404, and the reason then names that machine.
-    const isOfMachine = given['node'] !== undefined && /^No node is named/.test((error as Error).message);
+    // An unknown machine is also answered with 404.
+    const isOfMachine = (error as GatewayApiError).problemType === 'urn:starling:problem:unknown-node';
     return isNotFound(error) && !isOfMachine ? null : Promise.reject(error as Error);
   });
 }

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** A list of changes, each with its machine and its time. */
-import { type Change, printable } from '@starling/contract';
+import type { Change } from '@starling/contract';
+import { describeChange } from '../domain/chart-changes.js';
 import { formatSince } from '../domain/format.js';
 import { useNetwork } from '../stores/network.js';
 
@@ -11,9 +12,9 @@ const network = useNetwork();
 <template>
   <p v-if="changes.length === 0" class="secondary">No recent upgrade, restart or rollout is on record.</p>
   <ul v-else class="entries">
-    <li v-for="({ name, text, time }, i) in changes" :key="i">
-      <span class="what">{{ printable(name === '' ? text : `${name}: ${text}`) }}</span>
-      <span class="secondary">{{ formatSince(Date.parse(time), network.nowMs.value) }}</span>
+    <li v-for="(change, i) in changes" :key="i">
+      <span class="what">{{ describeChange(change, network.isOneHost.value) }}</span>
+      <span class="secondary">{{ formatSince(Date.parse(change.time), network.nowMs.value) }}</span>
     </li>
   </ul>
 </template>

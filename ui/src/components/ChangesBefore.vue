@@ -1,13 +1,15 @@
 <script setup lang="ts">
 /** What changed before findings of one cause began, and the way back. */
 import { computed } from 'vue';
-import type { Finding } from '@starling/contract';
+import { type Finding, titleOf } from '@starling/contract';
 import { plainRowsOf } from '../domain/plain-words.js';
 import RowLines from './incident/RowLines.vue';
 
 const props = defineProps<{ findings: readonly Finding[] }>();
 const rows = computed(() =>
-  plainRowsOf(props.findings, { title: '' }).filter(({ type }) => type === 'changed' || type === 'run'),
+  plainRowsOf(props.findings, { title: props.findings[0] ? titleOf([props.findings[0]]) : '' }).filter(
+    ({ type }) => type === 'changed' || type === 'run',
+  ),
 );
 </script>
 

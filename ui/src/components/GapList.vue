@@ -1,18 +1,27 @@
 <script setup lang="ts">
 /** Gaps with their remedies, and the commands for this installation. */
-import { type GapInfo, placeOfGap, printable, stepsOfGap, timeOf } from '@starling/contract';
+import { type GapInfo, groupBy, placeOfGap, printable, stepsOfGap, timeOf } from '@starling/contract';
+import { computed } from 'vue';
 import { usePolicyEditing } from '../stores/policy.js';
 import CodeText from './incident/CodeText.vue';
 import CommandSteps from './settings/CommandSteps.vue';
 
-defineProps<{ gaps: readonly GapInfo[]; now: string }>();
+const props = defineProps<{ gaps: readonly GapInfo[]; now: string }>();
 const { place, isLoaded } = usePolicyEditing();
 const stateNotes: Readonly<Record<string, string>> = { failing: 'Needs attention: ', accepted: 'Left out: ' };
+/** Limits with one reason share one entry. Each counted gap keeps its own entry. */
+const shown = computed(() =>
+  [
+    ...groupBy(props.gaps, (gap) =>
+      gap.state === 'accepted' ? `${gap.reason} ${gap.text} ${placeOfGap(gap)}` : gap,
+    ).values(),
+  ].map((alike) => ({ ...alike[0], subject: alike.map(({ subject }) => subject).join(', ') })),
+);
 </script>
 
 <template>
   <ul class="panel-text gaps">
-    <li v-for="gap in gaps" :key="`${gap.reason} ${gap.subject}`">
+    <li v-for="gap in shown" :key="`${gap.reason} ${gap.subject}`">
       <p>
         {{ stateNotes[gap.state] }}<strong>{{ printable(gap.subject) }}</strong
         >{{ printable(placeOfGap(gap)) }}{{ gap.since ? `, since ${timeOf(gap.since, now)}` : '' }}:

@@ -2,12 +2,12 @@
 /** What needs attention: a card for each incident, or for a cause that many machines share. */
 import { computed, ref } from 'vue';
 import {
-  describeAffected,
   type Finding,
   firstCommandOf,
   groupBy,
   isOwnCheck,
   isPartOfCause,
+  namesOfAffected,
   printable,
   victimsBeyondTitle,
 } from '@starling/contract';
@@ -71,7 +71,7 @@ const cards = computed(() =>
     );
     const rows = plainRowsOf(item.findings ?? [], {
       title: item.title,
-      affected: describeAffected(affected),
+      affectedNames: namesOfAffected(affected),
       firstCommand: hasCommand ? firstCommandOf(first, props.graph, (node) => nameOf(view, node)) : null,
     });
     const victims = victimRowsOf(affected, first);
@@ -171,7 +171,9 @@ function open(item: AttentionItem): void {
             and {{ formatCount(card.nodes.length - maxNames) }} more
           </li>
         </ul>
-        <RowLines :rows="card.commands" />
+        <div :class="{ long: card.commands[0]?.note !== undefined }">
+          <RowLines :rows="card.commands" />
+        </div>
       </div>
       <div v-if="card.incident !== undefined" class="actions">
         <SilenceNote :findings="card.findings ?? []" />
@@ -181,7 +183,6 @@ function open(item: AttentionItem): void {
           v-if="card.findings?.[0] !== undefined && card.findings.length === 1 && card.severity !== 'info'"
           :cause="card.findings[0]"
           :victims="card.affected ?? []"
-          is-brief
         />
       </div>
     </li>
@@ -275,5 +276,18 @@ button.item:hover .title {
 .more {
   padding-left: 19px;
   overflow-wrap: anywhere;
+}
+/* A card takes at most half of a phone's screen. */
+@media (max-width: 600px) {
+  .major .title {
+    font-size: 16px;
+    line-height: 22px;
+  }
+  .long :deep(.line) {
+    display: none;
+  }
+  .long::after {
+    content: 'The report says what to run.';
+  }
 }
 </style>

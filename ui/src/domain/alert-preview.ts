@@ -2,7 +2,7 @@
  * Finds when a rule would have fired. A rule evaluates each series on each machine, whereas a line of a chart may add up many
  * series. So the preview asks for the single series, and counts the series that it could not get.
  */
-import { describeMissingMachines, type SeriesLine, type SeriesResponse } from '@starling/contract';
+import { decodeLineLabels, describeMissingMachines, type SeriesLine, type SeriesResponse } from '@starling/contract';
 import type { AlertChoice } from './rule-form.js';
 
 export interface TimeSpan {
@@ -62,18 +62,13 @@ export async function askSingleSeries(ask: Ask, expectedSeries: number): Promise
       .filter(({ series }) => series === 1)
       .map(({ values }) => ({ fromMs: Date.parse(from), stepMs: 1_000 * stepSeconds, values })),
   );
-  const [first = [], ...others] = byLabels.flatMap((answer) => answer.lines.map(({ name }) => labelsIn(name)));
+  const [first = [], ...others] = byLabels.flatMap((answer) => answer.lines.map(({ name }) => decodeLineLabels(name)));
   return {
     lines,
     omitted: Math.max(0, seriesCountOf(byMachine) - lines.length),
     labels: first.filter((label) => others.every((labels) => labels.includes(label))),
     missing: [...new Set(answers.flatMap(({ machines: asked }) => describeMissingMachines(asked)))],
   };
-}
-
-/** The name of a line is such as `class=5xx, site=shop`. */
-function labelsIn(lineName: string): string[] {
-  return [...lineName.matchAll(/(?:^|, )([\w.]+)=/g)].map(([, label = '']) => label);
 }
 
 /** Returns true if the rule may have fired at times that the preview cannot see. */

@@ -3,27 +3,32 @@ import { type Change, printable, type SeriesResponse } from '@starling/contract'
 import { parseSubject, subjectId } from '@starling/features';
 import type { PlotTick } from './chart-content.js';
 import { type SeriesQuestion, valuesInFilter } from './series-question.js';
-import { changesOfService } from './service-changes.js';
-import { type Graph, serviceNameOf } from './service-graph.js';
+import { serviceNameOf } from './service-graph.js';
+
+export function describeChange({ name, text }: Change, isSingleMachine: boolean): string {
+  return printable(name === '' || isSingleMachine ? text : `${name}: ${text}`);
+}
 
 /** Returns the changes as markers, oldest first. */
-export function ticksOf(changes: readonly Change[]): PlotTick[] {
+export function ticksOf(changes: readonly Change[], isSingleMachine = false): PlotTick[] {
   return changes
-    .map(({ time, name, text }) => ({ atMs: Date.parse(time), text: printable(name ? `${name}: ${text}` : text) }))
+    .map((change) => ({ atMs: Date.parse(change.time), text: describeChange(change, isSingleMachine) }))
     .sort((a, b) => a.atMs - b.atMs);
+}
+
+/** Returns the subject whose changes the node selects for a chart of sites or checks, or null for any other chart. */
+export function siteOfChart({ by, filter }: SeriesQuestion): string | null {
+  const [name, ...others] = ['check', 'site'].flatMap((label) => valuesInFilter(filter, label));
+  if (name === undefined && by !== 'check' && by !== 'site') return null;
+  return subjectId('check', '', others.length === 0 ? name : '');
 }
 
 export function changesOfChart(
   changes: readonly Change[],
-  graph: Graph,
   { by, filter, node }: SeriesQuestion,
   { lines }: SeriesResponse,
 ): Change[] {
-  const drawn = (label: string): string[] =>
-    by === label ? lines.map(({ name }) => name) : valuesInFilter(filter, label);
-  const sites = [...drawn('check'), ...drawn('site')].map((name) => subjectId('check', '', name));
-  if (sites.length > 0) return changesOfService(changes, graph, sites, hostsOf(sites, graph));
-  const services = new Set(drawn('service'));
+  const services = new Set(by === 'service' ? lines.map(({ name }) => name) : valuesInFilter(filter, 'service'));
   const machines = new Set(by === 'machine' ? lines.map((line) => line.node) : []);
   const isOnMachine = (change: Change): boolean =>
     machines.has(change.node) || (node === '' ? by !== 'machine' : [change.node, change.name].includes(node));
@@ -35,11 +40,4 @@ export function changesOfChart(
     // The restarts of all services of a network would cover the chart, so only the chart of one machine has them.
     return change.node !== '' && (owners.length === 0 || node !== '' || machines.size === 1);
   });
-}
-
-/** Returns the ids of the nodes that serve these sites. */
-function hostsOf(sites: readonly string[], { edges }: Graph): string[] {
-  return edges.flatMap(({ from, to, origin }) =>
-    origin === 'built-in' && sites.includes(from) && /^(?:port|check)\/\w/.test(to) ? parseSubject(to).node : [],
-  );
 }

@@ -152,7 +152,7 @@ export function legendOf(content: PlotContent, cursorMs: number | null): LegendE
   });
   const limits = [...new Set(thresholds)].sort((a, b) => a - b);
   const ofLimits = limits.map((value, index): LegendEntry => {
-    const label = index === 0 ? 'limit' : 'higher limit';
+    const label = index === 0 ? 'threshold' : 'higher threshold';
     return { label, colour: '--suspect', style: 'dashed', value, oldAtMs: null };
   });
   return [...ofLines, ...ofLimits];

@@ -122,8 +122,8 @@ describe('the chart of a file system', () => {
     const legend = legendOf(contentWith([0.001, 0.001], [1, 0.9, 0.9]), null);
     expect(legend.map(({ label, value }) => `${label} ${formatQuantity(value, '1', 'utilization')}`)).toEqual([
       'used 0.1 %',
-      'limit 90.0 %',
-      'higher limit 100 %',
+      'threshold 90.0 %',
+      'higher threshold 100 %',
     ]);
   });
 });

@@ -1,7 +1,7 @@
-import type { Change, Finding } from '@starling/contract';
+import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
 import type { Graph } from './service-graph.js';
-import { canConcern, graphOfNamespace, objectsBelow } from './namespace-view.js';
+import { graphOfNamespace } from './namespace-view.js';
 
 const arrows = [
   'check//shop > service//shop/web',
@@ -30,19 +30,3 @@ it('the graph of a namespace has its direct needs and the cause of its incident,
     'kube-system/coredns',
   ]);
 });
-
-it.each([
-  ['rollout', '', 'shop/web', true],
-  ['rollout', '', 'store/s3', true],
-  ['rollout', '', 'blog/web', false],
-  ['rollout', 'a', 'blog/web', false],
-  ['mark', '', 'release/42', true],
-  ['upgraded', 'a', 'kubelet', true],
-  ['upgraded', 'b', 'kubelet', false],
-])(
-  'the change "%s" on the node "%s" of %s concerns shop/web, whose pod is on a: %s',
-  (type, node, subject, isShown) => {
-    const objects = objectsBelow(graph, ['workload//shop/web']);
-    expect(canConcern({ type, node, subject } as Change, objects, [], ['a'])).toBe(isShown);
-  },
-);

@@ -1,5 +1,5 @@
-/** Narrows the graph, the checks and the changes to one Kubernetes namespace or workload. */
-import { type Change, type CheckInfo, type Finding, ownerOfName } from '@starling/contract';
+/** Narrows the graph and the checks to one Kubernetes namespace. */
+import { type CheckInfo, declarerOf, type Finding } from '@starling/contract';
 import type { Graph } from './service-graph.js';
 
 /** Returns the `namespace/name` of a workload or a Service, given the id of its subject. */
@@ -28,31 +28,7 @@ export function graphOfNamespace({ subjects, edges }: Graph, namespace: string, 
 export function isCheckOfNamespace({ name, entrance }: CheckInfo, namespace: string, graph: Graph): boolean {
   const isOwn = (id: string): boolean => objectOf(id)?.startsWith(`${namespace}/`) === true;
   return (
-    entrance?.declaredBy.includes(` ${namespace}/`) === true ||
+    (entrance !== undefined && declarerOf(entrance).namespace === namespace) ||
     graph.edges.some(({ from, to }) => from === `check//${name}` && isOwn(to))
   );
-}
-
-/** Returns the workloads and Services that the given subjects are or need, at any depth, as `namespace/name`. */
-export function objectsBelow({ edges }: Graph, ids: readonly string[]): Set<string> {
-  const reached = new Set(ids);
-  // A Set's iterator also visits the entries that are added during the iteration.
-  for (const id of reached) for (const { from, to } of edges) if (from === id && objectOf(to)) reached.add(to);
-  return new Set([...reached].flatMap((id) => objectOf(id) ?? []));
-}
-
-/**
- * Returns true if a change can concern a service. The change of a workload counts only for that workload and its callers.
- * @param hosts the ids of the nodes whose every change counts
- * @param podHosts the ids of the nodes that run the service's pods, beside the pods of other workloads
- */
-export function canConcern(
-  { node, subject, type }: Change,
-  objects: ReadonlySet<string>,
-  hosts: readonly string[],
-  podHosts: readonly string[],
-): boolean {
-  if (hosts.includes(node) || objects.has(subject)) return true;
-  const isOfWorkload = type !== 'mark' && ownerOfName(subject) !== null;
-  return !isOfWorkload && (node === '' || podHosts.includes(node));
 }

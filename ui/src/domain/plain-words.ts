@@ -1,9 +1,5 @@
 /** Words for the first screens, written from facts, for a reader who does not know Starling's terms. */
-import { type Change, type Finding, type IncidentRow, type RowOptions, rowsOfIncident } from '@starling/contract';
-
-export function plainChangeOf(change: Change): Change {
-  return change.type === 'mark' ? { ...change, text: `somebody announced "${change.subject}"` } : change;
-}
+import { type Finding, type IncidentRow, type RowOptions, rowsOfIncident } from '@starling/contract';
 
 /** Returns the program behind a port. The bare number of a user, as in `user 64741`, tells a reader nothing. */
 export function plainOwnerOf(owner: string): string {
@@ -12,9 +8,6 @@ export function plainOwnerOf(owner: string): string {
 
 /** Returns the rows of findings that are shown together. A hint has no findings, and so no rows. */
 export function plainRowsOf(findings: readonly Finding[], options: RowOptions): IncidentRow[] {
-  const [first, ...others] = findings.map((finding) => ({
-    ...finding,
-    ...(finding.changes && { changes: finding.changes.map(plainChangeOf) }),
-  }));
+  const [first, ...others] = findings;
   return first === undefined ? [] : rowsOfIncident([first, ...others], options);
 }

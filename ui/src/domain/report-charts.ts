@@ -2,7 +2,7 @@
 import { isRatio, type ReportChart } from '@starling/contract';
 import type { PlotBand, PlotContent, PlotTick } from './chart-content.js';
 
-const labels: Readonly<Record<string, string>> = { failing: 'failing', requests: 'requests', duration: 'median' };
+const labels: Readonly<Record<string, string>> = { failing: 'failing', requests: 'requests' };
 
 export function isOfProbes({ metric }: ReportChart): boolean {
   return Object.hasOwn(labels, metric);
@@ -13,7 +13,11 @@ export function plotOf(chart: ReportChart, offsetMs: number, band: PlotBand, tic
   const { metric, title, name, unit, start, stepSeconds, values } = chart;
   const stepMs = 1_000 * stepSeconds;
   const fromMs = Date.parse(start) + offsetMs;
-  const period = { fromMs, toMs: fromMs + stepMs * values.length };
+  const firstStep = Math.max(
+    0,
+    values.findIndex((value) => value !== null),
+  );
+  const period = { fromMs: fromMs + stepMs * firstStep, toMs: fromMs + stepMs * values.length };
   const isShare = isRatio(name, unit);
   return {
     chart: { key: metric, title, name, unit, minTop: isShare ? 1 : 0.01, isShare, lines: [], causes: [] },

@@ -1,4 +1,4 @@
-import type { Change, Finding, ListedSeriesMetric, SeriesResponse } from '@starling/contract';
+import type { Change, ListedSeriesMetric, SeriesResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { changesOfChart } from './chart-changes.js';
 import { chartsOf } from './machine-charts.js';
@@ -15,7 +15,6 @@ import {
   addressOfQuestion,
   questionOf,
   questionOfAddress,
-  questionOfAlert,
   questionsOfChart,
   serviceMemory,
   valuesInFilter,
@@ -71,7 +70,7 @@ it('a chart of services marks only the changes of the services that it draws', (
     (name) =>
       ({ node: 'a', type: 'restarted', text: name, owners: name ? [`unit/a/container ${name}`] : [] }) as Change,
   );
-  const marked = changesOfChart(changes, { subjects: [], edges: [] }, questionOf(serviceMemory), response);
+  const marked = changesOfChart(changes, questionOf(serviceMemory), response);
   expect(marked.map(({ text }) => text)).toEqual(['shop/db']);
 });
 
@@ -119,12 +118,4 @@ it('the metric of an application opens by service, unless its address chooses th
     'service',
     'machine',
   ]);
-});
-
-it('the alert of a replica has the chart of its service, and the alert of a machine has none', () => {
-  const chartOf = (metric: string) => questionOfAlert({ node: 'a', evidence: { metric } } as unknown as Finding);
-  expect(chartOf('queue_length{service="shop/web",starling.replica="web-1"}')).toEqual(
-    questionOf('queue_length', { by: 'service', filter: 'service="shop/web"', node: 'a' }),
-  );
-  expect(chartOf('system.memory.utilization')).toBeNull();
 });

@@ -1,5 +1,6 @@
 /** Turns the answer of the machines into the content of a chart. */
 import {
+  encodeLineName,
   includesTime,
   isRatio,
   type MetricInfo,
@@ -9,7 +10,7 @@ import {
 } from '@starling/contract';
 import type { PlotBand, PlotContent, PlotLine, PlotTick } from './chart-content.js';
 import type { Chart } from './machine-charts.js';
-import { checkUp, lineNameOf } from './series-question.js';
+import { checkUp } from './series-question.js';
 import { type Series, timesOf } from './series.js';
 import type { Period } from './view-history.js';
 
@@ -171,7 +172,7 @@ export function seriesOfChart(
   return lines.flatMap(({ metric: id }): [string, Series][] => {
     const info = definitions.get(id);
     const answer = answers.find(({ response }) => response.metric.name === info?.name);
-    const line = info && answer?.response.lines.find(({ name }) => name === lineNameOf(info));
+    const line = info && answer?.response.lines.find(({ name }) => name === encodeLineName(info.attributes));
     if (answer === undefined || line === undefined) return [];
     return [[id, { fromMs: answer.fromMs, stepMs: 1_000 * answer.response.stepSeconds, values: line.values }]];
   });

@@ -1,6 +1,6 @@
 /** What a chart asks the machines, and how the address of the page "Metrics" states that question. */
-import type { Finding, ListedSeriesMetric, MetricInfo } from '@starling/contract';
-import { eachSeries, groupBy, replicaLabel } from '@starling/contract';
+import type { ListedSeriesMetric, MetricInfo } from '@starling/contract';
+import { eachSeries, filterOf, groupBy } from '@starling/contract';
 import type { Chart } from './machine-charts.js';
 import type { PageState } from './page-url.js';
 
@@ -19,7 +19,6 @@ export type ChartAddress = Pick<PageState, 'metric' | 'by' | 'filter' | 'on' | '
 export const serviceCpu = 'starling.service.cpu.time';
 export const serviceMemory = 'starling.service.memory.usage';
 export const checkDuration = 'starling.check.duration';
-export const siteRequests = 'starling.site.requests';
 export const checkUp = 'starling.check.up';
 
 const labelsByPrefix = { 'starling.service.': 'service', 'starling.check.': 'check', 'starling.site.': 'site' };
@@ -61,16 +60,6 @@ export function questionOfAddress(
   });
 }
 
-/** Returns the chart of the series for which a rule has fired, if that series belongs to a service or a site. */
-export function questionOfAlert({ evidence, node }: Finding): SeriesQuestion | null {
-  const question = questionOfAddress(String(evidence['metric'] ?? ''), { on: node });
-  // The other built-in metrics with such labels are flags of default rules.
-  if (isBuiltIn(question.metric) && usualGroupingOf(question.metric) === 'machine') return null;
-  const by = ['service', 'site'].find((label) => valuesInFilter(question.filter, label).length > 0);
-  // The stored series have no label with the name of a replica.
-  return by === undefined ? null : { ...question, by, filter: withLabel(question.filter, replicaLabel, null) };
-}
-
 export function addressOfQuestion({ metric, by, filter, node, statistic, combine }: SeriesQuestion): ChartAddress {
   return {
     metric,
@@ -80,11 +69,6 @@ export function addressOfQuestion({ metric, by, filter, node, statistic, combine
     statistic: statistic === 'max' ? statistic : null,
     combine: combine || null,
   };
-}
-
-/** Returns the filter that selects the series in which the label has one of these values. */
-export function filterOf(label: string, values: readonly string[]): string {
-  return [...new Set(values)].map((value) => `${label}=${JSON.stringify(value)}`).join(',');
 }
 
 function conditionsOf(filter: string): { label: string; written: string; text: string }[] {
@@ -136,12 +120,4 @@ export function questionsOfChart(
     const filter = labels.map((label) => filterOf(label, valuesOf(label))).join(',');
     return questionOf(metric, { by: 'labels', filter, node });
   });
-}
-
-/** Returns the name of a series' line in an answer with `by=labels`. */
-export function lineNameOf({ attributes }: MetricInfo): string {
-  return Object.entries(attributes)
-    .map(([label, value]) => `${label}=${value}`)
-    .sort()
-    .join(', ');
 }

@@ -10,7 +10,7 @@ import {
   printable,
   type SiteSpan,
 } from '@starling/contract';
-import { kindOf, parseSubject, subjectId } from '@starling/features';
+import { kindOf, parseSubject, serviceOfRule, subjectId } from '@starling/features';
 import { durationText, isCheckOf } from './check-rows.js';
 import { formatQuantity, formatSince } from './format.js';
 import type { DatedIncident } from './logged-incidents.js';
@@ -77,7 +77,9 @@ export function serviceRowsOf(sources: ServiceSources): ServiceRow[] {
   const machineName = (node: string): string => machines.get(node)?.name ?? '';
   const observed = stripSince(sources.observedMs);
   const drafts = new Map<string, Draft>();
-  const checks = sources.checks.map((check) => withTimeline(checkDraft(check, graph, machineName, observed), nowMs));
+  const checks = sources.checks.map((check) =>
+    withTimeline(checkDraft(check, graph, machineName, observed, nowMs), nowMs),
+  );
   const checked = new Set(checks.map(({ id }) => graph.serviceOf(id)));
   const connected = connectedServices(graph);
   // Without a list of its host, a service is still known from its connections or from its fault.
@@ -100,6 +102,11 @@ export function serviceRowsOf(sources: ServiceSources): ServiceRow[] {
   const ownerOf = (finding: Finding): string | null => {
     const check = sources.checks.find((candidate) => isCheckOf(candidate, finding));
     if (check !== undefined) return subjectId('check', '', check.name);
+    const labelled = serviceOfRule(finding);
+    const ofRule = listed.find(
+      ({ id, name }) => name === labelled && ['', finding.node].includes(parseSubject(id).node),
+    );
+    if (ofRule !== undefined) return ofRule.id;
     const service = graph.serviceOf(finding.about ?? '');
     return (
       checks.find(({ id }) => !drafts.has(service ?? '') && service !== null && graph.serviceOf(id) === service)?.id ??
@@ -137,7 +144,7 @@ export function serviceRowsOf(sources: ServiceSources): ServiceRow[] {
 /** Returns true for a container or a unit of Starling itself that works, which the list hides at first. */
 export function isOwnService({ id, tone }: ServiceRow): boolean {
   return (
-    /^unit\/\w+\/(container starling\/|starling(-gateway)?\.service$)/.test(id) &&
+    /^unit\/\w+\/(container starling(\/|-admin-run-)|starling(-gateway)?\.service$)/.test(id) &&
     tone !== 'critical' &&
     tone !== 'warning'
   );
@@ -174,11 +181,17 @@ function placeOfCheck({ cause, entrance }: CheckInfo, hosts: readonly string[]):
   return host === '' ? kind : `${host}, ${kind}`;
 }
 
+/** While nobody looks, a node publishes its counts only every ten minutes. Such counts do not say what happens now. */
+function freshRequestsOf({ requests }: CheckInfo, nowMs: number): string | undefined {
+  return requests !== undefined && nowMs - Date.parse(requests.time) <= 90_000 ? requests.text : undefined;
+}
+
 function checkDraft(
   check: CheckInfo,
   graph: ServiceGraph,
   machineName: (node: string) => string,
   observed: string,
+  nowMs: number,
 ): Draft {
   const { name, reason, summary, durationSeconds, entrance, history } = check;
   const id = subjectId('check', '', name);
@@ -190,7 +203,7 @@ function checkDraft(
   const row = { id, name: printable(name), place, check, strip };
   if (verdict === 'up') {
     const state = durationSeconds === null ? 'up' : durationText(durationSeconds);
-    const now = printable(entrance?.note ?? check.requests?.text ?? state);
+    const now = printable(entrance?.note ?? freshRequestsOf(check, nowMs) ?? state);
     return { ...row, tone: 'good', state, now, works: true };
   }
   if (verdict === 'starting' || entrance?.hasWorked === false)

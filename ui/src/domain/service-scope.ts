@@ -1,8 +1,6 @@
 /** Finds the subjects of the graph that make up one service, and the services above and below it. */
-import { type Finding, partsOfServices } from '@starling/contract';
-import { parseSubject } from '@starling/features';
-import { questionOfAlert, valuesInFilter } from './series-question.js';
-import { type Graph, serviceNameOf } from './service-graph.js';
+import { partsOfServices } from '@starling/contract';
+import type { Graph } from './service-graph.js';
 
 type Subject = Graph['subjects'][number];
 
@@ -41,21 +39,4 @@ export function scopeOf({ subjects, edges }: Graph, id: string): ServiceScope {
     needs: neighbours('from', 'to'),
     neededBy: neighbours('to', 'from'),
   };
-}
-
-/** A question has room for a few names. */
-const maxUsageNames = 8;
-
-/** Returns the names under which these subjects have series of CPU and memory, and their machine if they share one. */
-export function usageOf(ids: readonly string[]): { readonly services: string[]; readonly node: string } {
-  const running = ids.map(parseSubject).filter(({ type, name }) => ['unit', 'workload'].includes(type) && name !== '');
-  const [node = '', ...otherNodes] = new Set(running.map((subject) => subject.node));
-  const services = [...new Set(running.map(({ name }) => serviceNameOf(name)))].slice(0, maxUsageNames);
-  return { services, node: otherNodes.length === 0 ? node : '' };
-}
-
-/** Returns true if a rule has fired for a series whose label names one of these services. */
-export function isAlertOfService(finding: Finding, { services, node }: ReturnType<typeof usageOf>): boolean {
-  const [service = ''] = valuesInFilter(questionOfAlert(finding)?.filter ?? '', 'service');
-  return services.includes(service) && (node === '' || node === finding.node);
 }

@@ -2,7 +2,6 @@
 import { computed, type ComputedRef } from 'vue';
 import type { Change } from '@starling/contract';
 import { fetchRecentChanges } from '../api/rest.js';
-import { plainChangeOf } from '../domain/plain-words.js';
 import { pageTimeMs } from './clock.js';
 import type { HistoryWindow } from './machine-history.js';
 import { usePage } from './page.js';
@@ -10,17 +9,19 @@ import { usePoll } from './poll.js';
 
 const dayMs = 86_400_000;
 
+export function sinceOf(shown?: HistoryWindow): string {
+  const { spanMs = 0, endMs = null } = shown ?? {};
+  const ageMs = spanMs + (endMs === null ? 0 : pageTimeMs() - endMs);
+  return `${Math.min(366, Math.max(7, Math.ceil(ageMs / dayMs)))}d`;
+}
+
 export function useRecentChanges(shown?: () => HistoryWindow): ComputedRef<Change[]> {
   const page = usePage();
-  const since = (): string => {
-    const { spanMs = 0, endMs = null } = shown?.() ?? {};
-    const ageMs = spanMs + (endMs === null ? 0 : pageTimeMs() - endMs);
-    return `${Math.min(366, Math.max(7, Math.ceil(ageMs / dayMs)))}d`;
-  };
+  const since = (): string => sinceOf(shown?.());
   const { answer } = usePoll({
     wanted: since,
     intervalMs: () => 30_000,
     request: () => fetchRecentChanges(page.from, since()),
   });
-  return computed(() => (answer.value?.changes ?? []).map(plainChangeOf).reverse());
+  return computed(() => [...(answer.value?.changes ?? [])].reverse());
 }

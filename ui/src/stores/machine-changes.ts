@@ -1,5 +1,5 @@
 /** The journal of one machine, with the marks of the whole network. */
-import { type Change, printable } from '@starling/contract';
+import { printable } from '@starling/contract';
 import { fetchChanges } from '../api/rest.js';
 import type { PlotTick } from '../domain/chart-content.js';
 import { pageTimeOf } from '../domain/timeline.js';
@@ -8,17 +8,14 @@ import { usePage } from './page.js';
 import { type Poll, usePoll } from './poll.js';
 
 /** The answer lists the changes oldest first, on the page clock. A journal is short, so all of it is requested. */
-export function useMachineChanges(
-  nodeId: string,
-  isShown: (change: Change) => boolean = () => true,
-): Poll<readonly PlotTick[]> {
+export function useMachineChanges(nodeId: string): Poll<readonly PlotTick[]> {
   const page = usePage();
   return usePoll({
     wanted: () => nodeId,
     intervalMs: () => 10_000,
     request: async () => {
       const answer = await fetchChanges(nodeId, page.from);
-      return (answer?.changes ?? []).filter(isShown).map(({ time, text }) => ({
+      return (answer?.changes ?? []).map(({ time, text }) => ({
         atMs: (answer && pageTimeOf(time, answer.asOf, pageTimeMs())) ?? 0,
         text: printable(text),
       }));

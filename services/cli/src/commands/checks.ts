@@ -93,11 +93,11 @@ function formatRequests(list: readonly CheckInfo[]): string {
   const percent = (share: number | null): string => (share === null ? '' : `${Number((100 * share).toFixed(1))} %`);
   const rows = list.flatMap(({ name, requests }) => {
     if (requests === undefined) return [];
-    const { perMinute, failedRatio, slowRatio, meanSeconds, sharedWith } = requests;
+    const { perMinute, failedRatio, slowRatio, meanSeconds, sharedWith, time } = requests;
     const figures = [perMinute.toFixed(perMinute < 10 ? 1 : 0), percent(failedRatio), percent(slowRatio)];
-    return [[name, ...figures, describeDuration(meanSeconds), listOf(sharedWith)].map(printable)];
+    return [[name, ...figures, describeDuration(meanSeconds), timeOf(time, time), listOf(sharedWith)].map(printable)];
   });
-  const header = ['REAL REQUESTS', 'A MINUTE', 'FAILED', 'SLOW', 'MEAN', 'COUNTED WITH'];
+  const header = ['REAL REQUESTS', 'A MINUTE', 'FAILED', 'SLOW', 'MEAN', '5 MIN UNTIL', 'COUNTED WITH'];
   return rows.length === 0 ? '' : `\n${formatTable([header, ...rows])}`;
 }
 

@@ -162,7 +162,7 @@ export function formatIncident(answer: IncidentResponse, report?: IncidentReport
     ...(end === null ? [] : [['End', timeOf(end, asOf.time)]]),
     ['Duration', durationText(incident)],
     ...victims
-      .filter((victim) => !isPartOfCause(victim.finding, finding))
+      .filter((victim) => !isPartOfCause(victim.finding, finding) && victim.finding.key !== finding.harm?.key)
       .map((victim) => ['Affected', `${describeFinding(victim.finding)} (${durationText(victim)})`]),
     ...[incident, ...victims]
       .flatMap(({ acknowledgements = [] }) => acknowledgements)
@@ -183,12 +183,7 @@ export function formatIncident(answer: IncidentResponse, report?: IncidentReport
 const rowLabels = { visitors: 'At its worst', why: 'Why', changed: 'Changes', run: 'To run' } as const;
 
 function cellsOfRow(row: IncidentRow): string[][] {
-  const [line = '', ...notes] = linesOfRow(row);
-  const [, firstCommand] = /^Try first[,:] (.*)/.exec(line) ?? [];
-  return [
-    firstCommand === undefined ? [rowLabels[row.type], line] : ['First command', firstCommand],
-    ...notes.map((note) => ['', note]),
-  ];
+  return linesOfRow(row).map((line, index) => [index === 0 ? rowLabels[row.type] : '', line]);
 }
 
 const roleLabels = { path: 'On the path', cause: 'At fault', other: 'Also examined' } as const;

@@ -29,6 +29,7 @@ import {
   type NodeSummary,
   paths,
   type PeersResponse,
+  namesOfAffected,
   printable,
   printableJson,
   rowsOfIncident,
@@ -200,7 +201,11 @@ function linesOfCause(incidents: readonly FindingGroup[], now: string): string[]
       !isQuiet && alike.length === 0 && [undefined, '', cause.node].includes(cause.about?.split('/')[1]);
     const firstCommand = hasCommand ? firstCommandOf(cause, { edges: [] }, () => cause.name) : null;
     const details = [
-      ...rowsOfIncident(causes, { affected: describeAlsoAffected(affected, cause), firstCommand }).flatMap(linesOfRow),
+      ...rowsOfIncident(causes, {
+        affected: describeAlsoAffected(affected, cause),
+        affectedNames: namesOfAffected(affected),
+        firstCommand,
+      }).flatMap(linesOfRow),
       ...explainQuiet(isQuiet ? causes : []).map(describeQuietReason),
       ...causes
         .slice(0, maxLinesOfCause)

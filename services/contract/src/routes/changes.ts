@@ -4,6 +4,7 @@ import type { ApiRoute } from '../api-route.js';
 import { object } from '../object-schema.js';
 import { change } from '../schemas/changes.js';
 import { asOf } from '../schemas/network.js';
+import { selectedSeries } from '../schemas/selected-series.js';
 
 const response = object({
   asOf,
@@ -32,6 +33,28 @@ export const listChanges = {
   },
   response,
 } as const satisfies ApiRoute;
+
+export const getServicePast = {
+  method: 'GET',
+  path: '/v1/services/past',
+  summary: 'The changes and the series that belong to one service or site',
+  query: {
+    subject: { type: 'string', description: 'Required: an id of `/v1/graph`, or `check//` for all sites and checks' },
+    from: listChanges.query.from,
+  },
+  required: ['subject'],
+  example: { subject: 'check//shop' },
+  response: object({
+    asOf,
+    changes: response.properties.changes,
+    series: { type: 'array', items: selectedSeries },
+    services: { type: 'array', items: { type: 'string' }, description: 'The values of the label `service`' },
+    node: { type: 'string', description: 'Id of the node that runs all these services; otherwise empty' },
+  }),
+} as const satisfies ApiRoute;
+
+export type SelectedSeries = FromSchema<typeof selectedSeries>;
+export type ServicePast = Omit<FromSchema<typeof getServicePast.response>, 'asOf'>;
 
 export const addMark = {
   method: 'POST',

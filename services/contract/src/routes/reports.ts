@@ -4,6 +4,7 @@ import type { ApiRoute } from '../api-route.js';
 import { object } from '../object-schema.js';
 import { incident } from '../schemas/incident.js';
 import { asOf } from '../schemas/network.js';
+import { selectedSeries } from '../schemas/selected-series.js';
 
 const time = { type: 'string', format: 'date-time' } as const;
 const texts = { type: 'array', items: { type: 'string' } } as const;
@@ -116,12 +117,13 @@ const report = object(
     },
     meaning: { type: 'string', description: 'When Starling reports this cause. Backticks mark code' },
     charts: { type: 'array', items: chart },
+    series: { type: 'array', items: selectedSeries, description: 'Further charts; absent up to release 0.7.0' },
     cause: object({
       key: { type: 'string', description: 'The `key` of the leading finding' },
       cause: { type: 'string', description: 'Such as `filesystem-full`' },
     }),
   },
-  ['title', 'overview', 'leads'],
+  ['title', 'overview', 'leads', 'series'],
 );
 
 const params = { id: { type: 'string', description: 'Id of the incident' } } as const;

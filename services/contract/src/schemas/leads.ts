@@ -31,10 +31,11 @@ export const lead = object(
     },
     title: { type: 'string', description: 'Such as `postgresql on db-1 logs new errors`' },
     text: { type: 'string', description: 'The whole observation, with its figures and its quotation' },
+    belowTitle: { type: 'string', description: 'What `text` adds to `title`; may be empty. If absent, show `text`' },
     about: { type: 'string', description: 'The subject in the graph; absent for a change' },
     time: { type: 'string', format: 'date-time', description: 'By the clock of the answering node; absent if unknown' },
     wayBack: change.properties.wayBack,
     machine: { type: 'string', description: 'The name of the machine that has changed; otherwise absent' },
   },
-  ['about', 'time', 'wayBack', 'machine'],
+  ['belowTitle', 'about', 'time', 'wayBack', 'machine'],
 );

@@ -19,7 +19,7 @@ export function kindOf(name: string): FindingKind {
       class: 'machine',
       phrases: [`reports ${name}`, `report ${name}`],
       meaning: 'A rule of your own has fired, or a newer release of Starling reports this cause.',
-      advice: '`starling rules` shows the rule and the values that it evaluates.',
+      advice: 'To change a rule of your own, open "Settings" in the web UI, or edit the file that has the rule.',
     }
   );
 }

@@ -13,7 +13,7 @@ const incident = computed(() => incidentIdOfFinding(props.finding, network.view.
 </script>
 
 <template>
-  <IncidentLink :incident="incident" class="link" :aria-label="`Advice for ${describeFinding(finding)}`"
-    >Advice</IncidentLink
+  <IncidentLink :incident="incident" class="link" :aria-label="`Report of ${describeFinding(finding)}`"
+    >Report</IncidentLink
   >
 </template>

@@ -1,21 +1,23 @@
 <script setup lang="ts">
 /** The charts that explain an incident of one machine, with the incident as a band. */
 import { computed, ref } from 'vue';
-import { isOfOtherApplication } from '@starling/contract';
-import { contentOf, firstKnownMs, type PlotContent } from '../../domain/chart-content.js';
+import { contentOf, firstKnownMs, type PlotContent, type PlotTick } from '../../domain/chart-content.js';
 import { formatSince } from '../../domain/format.js';
 import { chartWindowOf } from '../../domain/incident-text.js';
 import type { DatedIncident } from '../../domain/logged-incidents.js';
 import { chartsOf, explains, metricOf } from '../../domain/machine-charts.js';
 import { peakMsOf } from '../../domain/report-charts.js';
 import { pageTimeMs } from '../../stores/clock.js';
-import { useMachineChanges } from '../../stores/machine-changes.js';
 import { useMachineHistory } from '../../stores/machine-history.js';
 import { useNetwork } from '../../stores/network.js';
 import MachineChart from '../machine/MachineChart.vue';
 
 /** The component is created anew when the incident ends. */
-const props = defineProps<{ incident: DatedIncident; node: { readonly id: string; readonly name: string } }>();
+const props = defineProps<{
+  incident: DatedIncident;
+  node: { readonly id: string; readonly name: string };
+  ticks: readonly PlotTick[];
+}>();
 const network = useNetwork();
 
 /** If no chart explains the incident, as for an absence, these many charts show the state of the machine. */
@@ -31,10 +33,6 @@ const history = useMachineHistory(
   () => timeWindow,
   () => [metricOf(props.incident.finding)].filter((metric) => metric !== ''),
 );
-/** The node has compared the owners of these changes with the path of the incident. */
-const { about = '', changes: named = [], otherChanges = [] } = props.incident.finding;
-const path = new Set([about, ...[...named, ...otherChanges].flatMap(({ owners = [] }) => owners)]);
-const changes = useMachineChanges(props.node.id, (change) => !isOfOtherApplication(change, path, () => false));
 const cursorMs = ref<number | null>(null);
 
 const present = computed(() => network.presentFindings.value.find(({ key }) => key === props.incident.finding.key));
@@ -51,7 +49,7 @@ const cards = computed(() => {
     // A forecast needs the present value, and the incident has the worst value.
     findings: [untilMs === null ? (present.value ?? finding) : finding],
     incidents: [props.incident],
-    changes: changes.answer.value ?? [],
+    changes: props.ticks,
     isLive: untilMs === null && present.value !== undefined,
   };
   const charts = chartsOf(answer.metrics, [finding]);

@@ -38,6 +38,8 @@ const shown = computed(() => {
 });
 const matching = computed(() =>
   (shown.value?.entries ?? [])
+    // The heading says since when the node has watched.
+    .filter(({ isBeforeStart }) => isBeforeStart !== true)
     .filter(({ type }) => !hasOnlyIncidents.value || type === 'incident' || type === 'gap')
     .filter(({ text, incident }) => hasWords(`${text} ${incident?.cause ?? ''}`, filter.value))
     .reverse(),

@@ -1,22 +1,21 @@
 <script setup lang="ts">
 /** The report of one incident. The node has built the report, and this page only presents it. */
 import { computed, ref } from 'vue';
-import { rowsOfIncident } from '@starling/contract';
-import { outcomeLabels } from '@starling/features';
+import { rowsOfIncident, type SelectedSeries } from '@starling/contract';
+import { outcomeLabels, reportFromLog, ruleSeriesOf } from '@starling/features';
 import { formatCount, formatDateTime } from '../../domain/format.js';
 import { nameOf } from '../../domain/network-view.js';
 import { isOfProbes } from '../../domain/report-charts.js';
-import { questionOfAlert } from '../../domain/series-question.js';
 import { useNetwork } from '../../stores/network.js';
 import { usePage } from '../../stores/page.js';
-import { useReport } from '../../stores/report.js';
+import { type ShownReport, useReport } from '../../stores/report.js';
 import AcknowledgeButton from '../AcknowledgeButton.vue';
 import MuteButton from '../policy/MuteButton.vue';
 import SilenceNote from '../SilenceNote.vue';
 import CopyMarkdown from './CopyMarkdown.vue';
 import IncidentChart from './IncidentChart.vue';
 import IncidentFrame from './IncidentFrame.vue';
-import IncidentUsage from './IncidentUsage.vue';
+import IncidentSeries from './IncidentSeries.vue';
 import NoteDialog from './NoteDialog.vue';
 import ReportAxis from './ReportAxis.vue';
 import ReportCharts from './ReportCharts.vue';
@@ -32,6 +31,11 @@ const page = usePage();
 const isWritingNote = ref(false);
 const { answer, error, refresh } = useReport(props.id);
 
+/** A node up to release 0.7.0 selects no series, so the node's function runs here. */
+function seriesOf({ report, asOf, cause }: ShownReport): SelectedSeries[] {
+  return report.series ?? reportFromLog({ asOf, incident: cause }).report.series ?? [];
+}
+
 const shown = computed(() => {
   if (answer.value === null) return null;
   const { report, cause, pageMsOf, asOf } = answer.value;
@@ -44,9 +48,11 @@ const shown = computed(() => {
   const until = to.startsWith(from.slice(0, 11)) ? to.slice(11) : to;
   /** Nodes that were forgotten meanwhile have no page. */
   const nodes = finding.subject.nodes.flatMap((id) => (view?.nodes.has(id) ? { id, name: nameOf(view, id) } : []));
-  const probeCharts = report.charts.filter(isOfProbes);
+  // The response time comes from the series that the page of the site and "Metrics" draw.
+  const kept = report.charts.filter(({ metric }) => metric !== 'duration');
+  const isOfRule = ruleSeriesOf(finding) !== undefined;
   // The history of the machine adds limits and forecasts while the incident lasts, and stands in if no chart was kept.
-  const needsHistory = (isOpen && probeCharts.length === 0) || report.charts.length === 0;
+  const needsHistory = !isOfRule && ((isOpen && !kept.some(isOfProbes)) || kept.length === 0);
   const machine = needsHistory && finding.subject.nodes.length === 1 ? nodes[0] : undefined;
   return {
     ...answer.value,
@@ -66,12 +72,13 @@ const shown = computed(() => {
     current: network.presentFindings.value.find(({ key }) => isOpen && key === finding.key),
     nodes,
     machine,
-    charts: machine === undefined ? report.charts : [],
+    charts: machine === undefined ? kept : [],
+    series: seriesOf(answer.value),
+    isOfRule,
+    ticks: report.events.flatMap(({ type, time, text }) => (type === 'change' ? { atMs: pageMsOf(time), text } : [])),
     dated: { ...cause, fromMs: pageMsOf(cause.start), untilMs: cause.end === null ? null : pageMsOf(cause.end) },
   };
 });
-const isOfSeries = computed(() => shown.value !== null && questionOfAlert(shown.value.cause.finding) !== null);
-const isOfService = computed(() => /^(?:unit|port|workload)\//.test(shown.value?.cause.finding.about ?? ''));
 </script>
 
 <template>
@@ -96,7 +103,7 @@ const isOfService = computed(() => /^(?:unit|port|workload)\//.test(shown.value?
           <span v-if="shown.nodes.length > maxNames">and {{ formatCount(shown.nodes.length - maxNames) }} more</span>
           <SilenceNote v-if="shown.current" :findings="[shown.current]" />
         </p>
-        <p data-testid="overview"><RowLines :rows="shown.rows" /></p>
+        <p data-testid="overview"><RowLines :rows="shown.rows.filter(({ type }) => type !== 'run')" /></p>
       </div>
       <div class="buttons">
         <AcknowledgeButton
@@ -116,17 +123,41 @@ const isOfService = computed(() => /^(?:unit|port|workload)\//.test(shown.value?
           <dd :class="{ long: value.length > 22 }">{{ value }}</dd>
         </div>
       </dl>
-      <IncidentUsage v-if="isOfSeries" :key="`series ${shown.cause.outcome}`" :incident="shown.dated" />
       <ReportAxis :report="shown.report" :now-ms="shown.nowMs" :page-ms-of="shown.pageMsOf" />
-      <ReportFindings :report="shown.report" :page-ms-of="shown.pageMsOf" @changed="refresh" />
-      <ReportCharts :report="shown.report" :charts="shown.charts" :now-ms="shown.nowMs" :page-ms-of="shown.pageMsOf" />
+      <IncidentSeries
+        v-if="shown.isOfRule"
+        :key="`rule ${shown.cause.outcome}`"
+        :incident="shown.dated"
+        :series="shown.series"
+        :ticks="shown.ticks"
+      />
+      <ReportFindings
+        :report="shown.report"
+        :commands="shown.rows.filter(({ type }) => type === 'run')"
+        :page-ms-of="shown.pageMsOf"
+        @changed="refresh"
+      />
+      <ReportCharts
+        :report="shown.report"
+        :charts="shown.charts"
+        :ticks="shown.ticks"
+        :now-ms="shown.nowMs"
+        :page-ms-of="shown.pageMsOf"
+      />
       <IncidentChart
         v-if="shown.machine !== undefined"
         :key="shown.cause.outcome"
         :incident="shown.dated"
         :node="shown.machine"
+        :ticks="shown.ticks"
       />
-      <IncidentUsage v-if="isOfService && !isOfSeries" :key="`usage ${shown.cause.outcome}`" :incident="shown.dated" />
+      <IncidentSeries
+        v-if="!shown.isOfRule"
+        :key="`series ${shown.cause.outcome}`"
+        :incident="shown.dated"
+        :series="shown.series"
+        :ticks="shown.ticks"
+      />
     </div>
   </IncidentFrame>
 </template>

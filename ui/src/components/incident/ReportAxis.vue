@@ -83,12 +83,11 @@ const groups = computed(() => {
 });
 
 const laneTitles: Readonly<Partial<Record<string, string>>> = { change: 'Changes', lead: 'Leads' };
+/** The leads get no lane, because the rows below the title have them. */
 const lanes = computed(() =>
-  ['Changes', 'Leads', 'People'].flatMap((title) => {
+  ['Changes', 'People'].flatMap((title) => {
     const events = props.report.events
       .filter(({ type }) => (laneTitles[type] ?? 'People') === title)
-      // The lead in the title has a bar of its own.
-      .filter(({ type, text }) => type !== 'lead' || props.report.title?.includes(text) !== true)
       .map((event) => ({ ...event, atMs: props.pageMsOf(event.time) }))
       .filter(({ type, atMs }) => type !== 'note' || atMs <= period.value.toMs)
       .map(({ atMs, text, type }) => ({

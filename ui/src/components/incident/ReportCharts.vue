@@ -2,7 +2,7 @@
 /** The charts that an incident has kept, with the incident as a band. Their legends show the peak of the incident. */
 import { computed, ref } from 'vue';
 import type { IncidentReport, ReportChart } from '@starling/contract';
-import type { PlotContent } from '../../domain/chart-content.js';
+import type { PlotContent, PlotTick } from '../../domain/chart-content.js';
 import { formatSince } from '../../domain/format.js';
 import { peakMsOf, plotOf } from '../../domain/report-charts.js';
 import ChartRow from '../ChartRow.vue';
@@ -10,6 +10,7 @@ import ChartRow from '../ChartRow.vue';
 const props = defineProps<{
   report: IncidentReport;
   charts: readonly ReportChart[];
+  ticks: readonly PlotTick[];
   nowMs: number;
   pageMsOf: (time: string) => number;
 }>();
@@ -26,11 +27,8 @@ const band = computed(() => {
   };
 });
 const contents = computed(() => {
-  const { report, charts, pageMsOf } = props;
+  const { report, charts, ticks } = props;
   const offsetMs = band.value.fromMs - Date.parse(report.start);
-  const ticks = report.events.flatMap(({ type, time, text }) =>
-    type === 'change' ? { atMs: pageMsOf(time), text } : [],
-  );
   return charts.map((chart) => plotOf(chart, offsetMs, band.value, ticks));
 });
 

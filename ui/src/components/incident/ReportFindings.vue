@@ -1,13 +1,18 @@
 <script setup lang="ts">
 /** The texts of a report: the evidence with its gaps, what to do, and the notes. */
 import { computed, ref } from 'vue';
-import { groupBy, type IncidentReport } from '@starling/contract';
+import { groupBy, type IncidentReport, type IncidentRow } from '@starling/contract';
 import { withdrawIncidentNote } from '../../api/rest.js';
 import { formatDateTime } from '../../domain/format.js';
 import { usePage } from '../../stores/page.js';
 import CodeText from './CodeText.vue';
+import RowLines from './RowLines.vue';
 
-const props = defineProps<{ report: IncidentReport; pageMsOf: (time: string) => number }>();
+const props = defineProps<{
+  report: IncidentReport;
+  commands: readonly IncidentRow[];
+  pageMsOf: (time: string) => number;
+}>();
 const emit = defineEmits<{ changed: [] }>();
 const page = usePage();
 const error = ref('');
@@ -37,9 +42,13 @@ async function withdraw(noteId: string): Promise<void> {
   <div class="columns">
     <section class="panel padded" data-testid="advice">
       <h2>What to do</h2>
-      <ul>
-        <li v-for="text in report.advice" :key="text"><CodeText :text="text" /></li>
-      </ul>
+      <p v-if="commands.length > 0"><RowLines :rows="commands" /></p>
+      <component :is="commands.length > 0 ? 'details' : 'div'">
+        <summary v-if="commands.length > 0" class="secondary">More advice</summary>
+        <ul>
+          <li v-for="text in report.advice" :key="text"><CodeText :text="text" /></li>
+        </ul>
+      </component>
     </section>
     <section class="panel padded" data-testid="evidence">
       <h2>Evidence</h2>
@@ -64,7 +73,7 @@ async function withdraw(noteId: string): Promise<void> {
           </li>
         </ul>
       </template>
-      <details :open="report.evidence.length === 0">
+      <details :open="report.evidence.length + report.otherFaults.length === 0">
         <summary class="secondary">When Starling reports this problem</summary>
         <code>{{ report.cause.cause }}</code>: <CodeText :text="report.meaning" />
       </details>

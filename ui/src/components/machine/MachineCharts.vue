@@ -135,6 +135,9 @@ const empty = computed(() => {
   const titles = new Map<string, string[]>();
   for (const { chart, content } of drafts.value) {
     if (cards.value.some((card) => card.chart === chart)) continue;
+    // A single machine has no links to other machines.
+    if (network.isOneHost.value && chart.causes.some((cause) => ['network-loss', 'network-delay'].includes(cause)))
+      continue;
     const reason = reasonOf(content);
     titles.set(reason, [...new Set([...(titles.get(reason) ?? []), content.chart.title])]);
   }
@@ -220,7 +223,6 @@ defineExpose({
         <UsageCharts
           v-if="isRunning && card === lastBeforeServices"
           v-model:cursor-ms="cursorMs"
-          :services="[]"
           :node="selector"
           :time-window="timeWindow"
           @zoom="page.zoom = $event"

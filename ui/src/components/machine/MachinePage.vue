@@ -2,7 +2,7 @@
 /** The page of one machine: what it is, what is wrong with it, what it serves and needs, its charts, and then the details. */
 import { computed, onMounted, useTemplateRef } from 'vue';
 import { useTimeout } from '@vueuse/core';
-import { describeFinding, printable } from '@starling/contract';
+import { describeFinding, printable, titleOf } from '@starling/contract';
 import { formatSince, formatSpan } from '../../domain/format.js';
 import { factsOf } from '../../domain/machine-facts.js';
 import { ageSeconds, nameOf, selectorOfNode } from '../../domain/network-view.js';
@@ -38,7 +38,8 @@ const name = computed(() => (network.view.value === null ? '' : nameOf(network.v
 const findings = computed(() => network.findingsByNode.value.get(props.nodeId) ?? []);
 /** A fault of the whole cluster, such as dead DNS, affects this machine too. A check of another service does not. */
 const listed = computed(() => [
-  ...findings.value,
+  // The title of an incident names its harm already.
+  ...findings.value.filter(({ key }) => !findings.value.some(({ harm }) => harm?.key === key)),
   ...network.findings.value.filter(
     ({ subject, evidence }) => subject.type === 'network' && subject.nodes.length === 0 && !('check' in evidence),
   ),
@@ -89,7 +90,9 @@ const areDetailsDue = useTimeout(detailsDelayMs);
         <li v-for="finding in listed" :key="finding.key">
           <SeverityIcon :severity="finding.severity" />
           <span
-            ><strong>{{ printable(describeFinding(finding)) }}</strong>
+            ><strong>{{
+              printable(finding.harm || finding.leads ? titleOf([finding]) : describeFinding(finding))
+            }}</strong>
             <span v-if="finding.since !== null" class="secondary"
               >since {{ formatSince(Date.parse(finding.since), network.shownMs.value) }}</span
             >
@@ -101,7 +104,7 @@ const areDetailsDue = useTimeout(detailsDelayMs);
               Show chart
             </button>
             <ForgetButton
-              v-if="finding === findings[0] && known && isDown(known.node.state) && page.pastMs === null"
+              v-if="finding === listed[0] && known && isDown(known.node.state) && page.pastMs === null"
               :node-id="nodeId"
               :name="name" /><ChangesBefore :findings="[finding]"
           /></span>

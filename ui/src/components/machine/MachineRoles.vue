@@ -48,8 +48,11 @@ const rows = computed(() => {
       .flatMap((edge) => {
         const subject = byId.get(edge[other]);
         if (subject === undefined) return [];
-        const text = subject.type === 'check' ? `check ${subject.text}` : subject.text;
-        return { text, service: isService(subject) ? pageNameOf(subject) : '', isFailing: edge.state === 'failing' };
+        return {
+          text: subject.text,
+          service: isService(subject) ? pageNameOf(subject) : '',
+          isFailing: edge.state === 'failing',
+        };
       });
   const ports = (answer.value?.nodes[0]?.expectations ?? [])
     .filter(({ kind, state }) => kind === 'port' && state !== 'retired' && state !== 'stopped')

@@ -1,9 +1,10 @@
 <script setup lang="ts">
 /** The page "Metrics": one chart of any metric. The address of the page holds everything that the user has chosen. */
 import { computed, defineAsyncComponent, onMounted, ref, shallowRef, useTemplateRef } from 'vue';
-import { type Change, printable, type SeriesResponse } from '@starling/contract';
+import { printable, type SeriesResponse } from '@starling/contract';
 import type { AlertPreview } from '../../domain/alert-preview.js';
-import { changesOfChart } from '../../domain/chart-changes.js';
+import { changesOfChart, siteOfChart, ticksOf } from '../../domain/chart-changes.js';
+import type { PlotTick } from '../../domain/chart-content.js';
 import type { AlertDraft } from '../../domain/rule-form.js';
 import {
   addressOfQuestion,
@@ -14,9 +15,10 @@ import {
 } from '../../domain/series-question.js';
 import { useRecentChanges } from '../../stores/changes.js';
 import { useChartWindow } from '../../stores/chart-window.js';
-import { emptyGraph, useGraph } from '../../stores/graph.js';
+import { useNetwork } from '../../stores/network.js';
 import { usePage } from '../../stores/page.js';
 import { useMetricList } from '../../stores/series.js';
+import { useServicePast } from '../../stores/service-past.js';
 import ChartActions from './ChartActions.vue';
 import MetricLink from './MetricLink.vue';
 import QuestionMenus from './QuestionMenus.vue';
@@ -39,7 +41,7 @@ const page = usePage();
 const list = useMetricList(() => '');
 const { range, timeWindow } = useChartWindow('1h');
 const changes = useRecentChanges(() => timeWindow.value);
-const graph = useGraph();
+const network = useNetwork();
 const alertPlace = useTemplateRef('alertPlace');
 const wantsAlert = ref(false);
 const alertDraft = shallowRef<AlertDraft | null>(null);
@@ -60,8 +62,13 @@ const title = computed(() => {
   return printable(metrics.value.find((metric) => metric.name === name)?.title ?? name);
 });
 
-function changesOf(response: SeriesResponse): Change[] {
-  return question.value ? changesOfChart(changes.value, graph.value ?? emptyGraph, question.value, response) : [];
+const site = (): string | null => question.value && siteOfChart(question.value);
+const pastOfSite = useServicePast(site, () => timeWindow.value).answer;
+
+function ticksOfChart(response: SeriesResponse): PlotTick[] {
+  if (question.value === null) return [];
+  const marked = site() === null ? changesOfChart(changes.value, question.value, response) : pastOfSite.value?.changes;
+  return ticksOf(marked ?? [], network.isOneHost.value);
 }
 
 onMounted(() => scrollTo(0, 0));
@@ -86,8 +93,8 @@ onMounted(() => scrollTo(0, 0));
       :title="title"
       :question="question"
       :time-window="timeWindow"
-      :changes-of="changesOf"
-      :threshold-of="() => preview?.threshold"
+      :ticks-of="ticksOfChart"
+      :threshold="preview?.threshold"
       :spans="preview?.spans"
       is-large
       @zoom="page.zoom = $event"

@@ -16,6 +16,6 @@ const endMs = refDebounced(
 
 <template>
   <div class="chart-grid" data-testid="past-usage">
-    <UsageCharts :services="[]" node="" :time-window="{ spanMs: chartRanges['1h'].ms, endMs }" />
+    <UsageCharts node="" :time-window="{ spanMs: chartRanges['1h'].ms, endMs }" />
   </div>
 </template>

@@ -4,13 +4,17 @@
  * screen, and names the machines that did not answer. A small chart links to the page "Metrics", which has a large chart.
  */
 import { computed, ref, useTemplateRef } from 'vue';
-import { type Change, describeFlaws, printable, type SeriesResponse } from '@starling/contract';
+import { describeFlaws, printable, type SeriesResponse } from '@starling/contract';
 import { useElementVisibility } from '@vueuse/core';
-import { ticksOf } from '../../domain/chart-changes.js';
-import type { PlotBand } from '../../domain/chart-content.js';
+import type { PlotBand, PlotTick } from '../../domain/chart-content.js';
 import { formatQuantity, formatSince } from '../../domain/format.js';
 import { croppedSeries, emptyPlot, perMinute, plotOfSeries, summarize } from '../../domain/series-plot.js';
-import { addressOfQuestion, type SeriesQuestion, siteRequests } from '../../domain/series-question.js';
+import {
+  addressOfQuestion,
+  checkDuration,
+  type SeriesQuestion,
+  usualGroupingOf,
+} from '../../domain/series-question.js';
 import type { Period } from '../../domain/view-history.js';
 import { pageTimeMs } from '../../stores/clock.js';
 import type { HistoryWindow } from '../../stores/machine-history.js';
@@ -25,11 +29,11 @@ const props = defineProps<{
   question: SeriesQuestion;
   timeWindow: HistoryWindow;
   /** Returns the changes to mark, which may depend on the lines of the answer. */
-  changesOf?: ((response: SeriesResponse) => readonly Change[]) | undefined;
+  ticksOf?: ((response: SeriesResponse) => readonly PlotTick[]) | undefined;
   /** Periods to shade, such as incidents. */
   bands?: readonly PlotBand[] | undefined;
   /** The limit of a rule, in the unit of the answer, and the periods in which that rule would have fired. */
-  thresholdOf?: ((response: SeriesResponse) => number | null | undefined) | undefined;
+  threshold?: number | null | undefined;
   spans?: readonly Period[] | undefined;
   isLarge?: boolean;
   /** The chart takes no room if all machines have answered, and none has a value. */
@@ -59,11 +63,12 @@ const content = computed(() => {
   const spans = (props.spans ?? []).map((span) => ({ ...span, colour: '--suspect', label: '' }));
   const hasChosenTime = page.range !== null || page.zoom !== null;
   const plot = plotOfSeries(hasChosenTime ? dated.value : croppedSeries(dated.value), props.title, {
-    threshold: props.thresholdOf?.(dated.value.response) ?? null,
+    threshold: props.threshold ?? null,
     bands: [...(props.bands ?? []), ...spans],
-    ticks: ticksOf(props.changesOf?.(dated.value.response) ?? []),
+    ticks: props.ticksOf?.(dated.value.response) ?? [],
   });
-  const isOfSitePage = props.question.metric === siteRequests && !props.isLarge && plot.thresholds.length === 0;
+  const isOfSitePage =
+    usualGroupingOf(props.question.metric) === 'site' && !props.isLarge && plot.thresholds.length === 0;
   return isOfSitePage ? perMinute(plot) : plot;
 });
 const missing = computed(() => (dated.value ? describeFlaws(dated.value.response) : []));
@@ -121,6 +126,7 @@ const moment = computed(() =>
       </template>
       <ChangeList v-if="isLarge" :changes="content.ticks" :period="content.period" :cursor-ms="cursorMs" />
       <p v-if="error !== null && answer !== null" role="alert" class="failed">Not up to date. {{ error }}</p>
+      <p v-if="question.metric === checkDuration" class="secondary">Only passed probes have a response time.</p>
       <p v-for="sentence in missing" :key="sentence" class="secondary" data-testid="missing-machines">
         {{ printable(sentence) }}
       </p>

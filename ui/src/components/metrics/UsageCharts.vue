@@ -1,27 +1,16 @@
 <script setup lang="ts">
-/** The CPU and the memory of services, as two charts in the grid of a page. */
-import type { Change } from '@starling/contract';
-import type { PlotBand } from '../../domain/chart-content.js';
-import { filterOf, questionOf, type SeriesQuestion, serviceCpu, serviceMemory } from '../../domain/series-question.js';
+/** The CPU and the memory of the largest services, as two charts in the grid of a page. */
+import { questionOf, serviceCpu, serviceMemory } from '../../domain/series-question.js';
 import type { Period } from '../../domain/view-history.js';
 import type { HistoryWindow } from '../../stores/machine-history.js';
 import SeriesChart from './SeriesChart.vue';
 
-/** Without `services`, the charts show the largest services. An empty `node` stands for all machines. */
-const props = defineProps<{
-  services: readonly string[];
-  node: string;
-  timeWindow: HistoryWindow;
-  changes?: readonly Change[] | undefined;
-  bands?: readonly PlotBand[] | undefined;
-}>();
+/** An empty `node` stands for all machines. */
+defineProps<{ node: string; timeWindow: HistoryWindow }>();
 const emit = defineEmits<{ zoom: [period: Period] }>();
 const cursorMs = defineModel<number | null>('cursorMs', { default: null });
 
 const titles = { [serviceCpu]: 'CPU', [serviceMemory]: 'Memory' };
-const questionAbout = (metric: string): SeriesQuestion =>
-  questionOf(metric, { filter: filterOf('service', props.services), node: props.node });
-const changesOf = (): readonly Change[] => props.changes ?? [];
 </script>
 
 <template>
@@ -29,11 +18,9 @@ const changesOf = (): readonly Change[] => props.changes ?? [];
     v-for="(title, metric) in titles"
     :key="metric"
     v-model:cursor-ms="cursorMs"
-    :title="services.length === 0 ? `${title} of services` : title"
-    :question="questionAbout(metric)"
+    :title="`${title} of services`"
+    :question="questionOf(metric, { node })"
     :time-window="timeWindow"
-    :changes-of="changesOf"
-    :bands="bands"
     is-optional
     @zoom="emit('zoom', $event)"
   />

@@ -6,18 +6,14 @@ import { type Finding, muteNameOf } from '@starling/contract';
 const MuteDialog = defineAsyncComponent(() => import('./MuteDialog.vue'));
 const UnmuteDialog = defineAsyncComponent(() => import('./UnmuteDialog.vue'));
 
-/** `isBrief`: a card has room for one word only. */
-defineProps<{ isBrief?: boolean; cause: Finding; victims: readonly Finding[] }>();
+defineProps<{ cause: Finding; victims: readonly Finding[] }>();
 /** An open dialog stays as it is when its edit takes effect. */
 const opened = ref<{ readonly muteName: string | null } | null>(null);
 </script>
 
 <template>
   <button type="button" class="button" aria-haspopup="dialog" @click="opened = { muteName: muteNameOf(cause) }">
-    <template v-if="isBrief">{{ muteNameOf(cause) === null ? 'Mute…' : 'Unmute…' }}</template>
-    <template v-else>{{
-      muteNameOf(cause) === null ? 'Do not alert me about this again…' : 'Alert me about this again…'
-    }}</template>
+    {{ muteNameOf(cause) === null ? 'Mute…' : 'Unmute…' }}
   </button>
   <MuteDialog v-if="opened?.muteName === null" :cause="cause" :victims="victims" @close="opened = null" />
   <UnmuteDialog v-else-if="opened" :name="opened.muteName" @close="opened = null" />

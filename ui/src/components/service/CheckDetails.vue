@@ -39,7 +39,7 @@ const periods = computed(() => {
     <p class="facts secondary">
       <span v-if="!isNamedAfterContainer(check)">{{ check.url }}</span>
       <span v-if="check.entrance"
-        >Entrance of {{ check.entrance.declaredBy }}, requested at {{ check.entrance.requestedAt }}</span
+        >Site of {{ check.entrance.declaredBy }}, requested at {{ check.entrance.requestedAt }}</span
       >
       <span v-if="check.certificate !== null" :class="{ warning: check.certificate.isExpiring }">{{
         certificateText(check.certificate, nowMs)
@@ -50,12 +50,10 @@ const periods = computed(() => {
       {{ check.requests.text }}
     </p>
     <dl v-if="periods.length > 0" class="facts">
-      <div v-for="{ title, availability, durationSeconds } in periods" :key="title">
+      <div v-for="{ title, availability } in periods" :key="title">
         <dt class="small secondary">{{ title }}</dt>
         <dd>
-          <strong>{{ availabilityText(availability) }}</strong> up<template v-if="durationSeconds !== null"
-            >, {{ durationText(durationSeconds) }}</template
-          >
+          <strong>{{ availabilityText(availability) }}</strong> up
         </dd>
       </div>
     </dl>

@@ -15,7 +15,7 @@ const facts = computed(() => {
   return Object.entries({
     Image: printable(image),
     Unit: type === 'unit' && !name.startsWith('container ') ? printable(name) : '',
-    Restarts: typeof restarts === 'number' ? formatCount(restarts) : '',
+    'Automatic restarts': typeof restarts === 'number' ? formatCount(restarts) : '',
     CPU: cpuText(cpuCores),
     Memory: memoryText(memoryBytes),
   }).filter(([, value]) => value !== '');

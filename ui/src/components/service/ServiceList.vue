@@ -222,6 +222,12 @@ tbody tr {
   .cpu {
     grid-area: cpu;
   }
+  .cpu:last-child {
+    grid-area: 2 / 4 / 3 / 6;
+  }
+  .cpu:last-child:not(:empty)::after {
+    content: ' CPU';
+  }
   .memory {
     grid-area: memory;
   }

@@ -1,18 +1,18 @@
 <script setup lang="ts">
 /** The page of one service: a check, a port, a unit, a container or a workload. The component is created anew for each. */
 import { computed } from 'vue';
-import { allWorkloadsOf, describeFinding, type Finding, isOnlyLead, printable } from '@starling/contract';
+import { allWorkloadsOf, type Finding, printable, titleOf } from '@starling/contract';
+import { serviceOfRule } from '@starling/features';
 import { isCheckOf } from '../../domain/check-rows.js';
-import { changesOfService, pathOf } from '../../domain/service-changes.js';
 import { serviceNameOf } from '../../domain/service-graph.js';
 import { nameOf, selectorOfNode } from '../../domain/network-view.js';
-import { isAlertOfService, isService, pageNameOf, scopeOf, usageOf } from '../../domain/service-scope.js';
-import { useRecentChanges } from '../../stores/changes.js';
+import { isService, pageNameOf, scopeOf } from '../../domain/service-scope.js';
 import { useChartWindow } from '../../stores/chart-window.js';
 import { emptyGraph } from '../../stores/graph.js';
 import { useIncidentList } from '../../stores/incidents.js';
 import { useNetwork } from '../../stores/network.js';
 import { usePage } from '../../stores/page.js';
+import { useServicePast } from '../../stores/service-past.js';
 import { useServices } from '../../stores/services.js';
 import { usePods } from '../../stores/workloads.js';
 import AcknowledgeButton from '../AcknowledgeButton.vue';
@@ -41,7 +41,6 @@ const { graph } = services;
 const workloads = services.workloads.answer;
 const incidentList = useIncidentList().answer;
 const { range, timeWindow } = useChartWindow('1h');
-const allChanges = useRecentChanges(() => timeWindow.value);
 
 const id = /^[a-z]+\/[0-9a-f]*\//.test(props.name) ? props.name : `check//${props.name}`;
 const [type = '', node = '', ...nameParts] = id.split('/');
@@ -84,16 +83,11 @@ const title = computed(() => {
   return printable(node === '' ? program : `${program} on ${machines.value[0]?.name ?? 'an unknown machine'}`);
 });
 const ownIds = computed(() => [id, ...scope.value.members.map((member) => member.id)]);
-/** A site uses the CPU and the memory of all services on its path. */
-const usage = computed(() =>
-  usageOf(type === 'check' ? pathOf(graph.value ?? emptyGraph, ownIds.value) : ownIds.value),
+const { answer: past, error: pastError } = useServicePast(
+  () => id,
+  () => timeWindow.value,
 );
-/** A built-in check has no series. At a past moment, only the name of a check is known. */
-const chartedChecks = computed(() => {
-  if (type === 'check' && page.pastMs !== null) return [{ name: ownName }];
-  return checks.value.filter(({ cause }) => cause === undefined).slice(0, maxChecks);
-});
-const hasCharts = computed(() => chartedChecks.value.length + usage.value.services.length > 0);
+const hasCharts = computed(() => (past.value?.series.length ?? 0) > 0);
 const neighbours = computed(() =>
   Object.entries({ Needs: scope.value.needs, 'Needed by': scope.value.neededBy }).filter(([, list]) => list.length > 0),
 );
@@ -108,9 +102,11 @@ const isKnown = computed(
     (page.pastMs !== null && hasCharts.value),
 );
 
+const isOfOwnSeries = (finding: Finding): boolean =>
+  past.value?.services.includes(serviceOfRule(finding) ?? '') === true && ['', finding.node].includes(past.value.node);
 const isOwn = (finding: Finding): boolean =>
   ownIds.value.includes(finding.about ?? '') ||
-  (type !== 'check' && isAlertOfService(finding, usage.value)) ||
+  (type !== 'check' && isOfOwnSeries(finding)) ||
   checks.value.some((check) => isCheckOf(check, finding));
 const findings = computed(() => network.presentFindings.value.filter(isOwn));
 const causes = computed(() => {
@@ -138,10 +134,12 @@ const bands = computed(() => {
       label: '',
     }));
 });
+/** A container has its own files and packages, so the changes of its host are folded away. */
 const changes = computed(() => {
-  const hosts = machines.value.map((machine) => machine.id);
-  const podHosts = (pods.value?.pods ?? []).flatMap(({ machine }) => nodeIds.value.get(machine) ?? []);
-  return changesOfService(allChanges.value, graph.value ?? emptyGraph, ownIds.value, hosts, podHosts);
+  const all = [...(past.value?.changes ?? [])].reverse();
+  const isInContainer = [ownName, ...namesOf('unit')].some((unit) => unit.startsWith('container '));
+  const ofHost = isInContainer ? all.filter((change) => change.owners === undefined && change.type !== 'mark') : [];
+  return { ofHost, own: all.filter((change) => !ofHost.includes(change)) };
 });
 /** A silence selects a check by its name, and a service of a machine by the ids that its findings have or would have. */
 const selectors = computed(() => {
@@ -170,8 +168,7 @@ const selectors = computed(() => {
         >
         <span v-for="cause in causes" :key="cause.key">
           <SeverityIcon :severity="cause.isQuiet ? 'info' : cause.severity" />
-          {{ isOwn(cause) ? '' : isOnlyLead(cause) ? 'Lead: ' : 'Cause: ' }}{{ printable(describeFinding(cause)) }} ·
-          <FindingLink :finding="cause" /> <QuietNote :findings="[cause]" />
+          {{ printable(titleOf([cause])) }} · <FindingLink :finding="cause" /> <QuietNote :findings="[cause]" />
         </span>
         <span v-if="workload !== undefined">{{ workload.kind }}</span>
         <a
@@ -193,12 +190,10 @@ const selectors = computed(() => {
       <ServiceFacts v-if="row !== undefined" :row="row" />
       <PodTable v-if="pods !== null" :answer="pods" :error="podsError" :node-ids="nodeIds" />
       <ServiceCharts
-        v-if="hasCharts"
-        v-bind="usage"
-        :checks="chartedChecks"
+        v-if="past && hasCharts"
+        :past="{ ...past, changes: changes.own }"
         :range="range"
         :time-window="timeWindow"
-        :changes="changes"
         :bands="bands"
       />
       <div class="page-columns">
@@ -241,7 +236,12 @@ const selectors = computed(() => {
           </section>
           <section class="panel padded">
             <h2>Changes</h2>
-            <ChangeRows :changes="changes.slice(0, maxRows)" />
+            <ChangeRows v-if="past" :changes="changes.own.slice(0, maxRows)" />
+            <details v-if="changes.ofHost.length > 0">
+              <summary class="secondary">Changes of the host</summary>
+              <ChangeRows :changes="changes.ofHost.slice(0, maxRows)" />
+            </details>
+            <p v-if="pastError" role="alert" class="failed">Not up to date. {{ pastError }}</p>
           </section>
         </div>
       </div>

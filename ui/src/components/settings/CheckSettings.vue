@@ -47,7 +47,7 @@ function tryIt(): Promise<void> {
     const [likelier = '', other] = checkUrlsOf(typedUrl.value);
     const first = await tryCheck(likelier, page.from);
     // A status shows that the server speaks this protocol.
-    const isSettled = first.hasPassed || first.reason?.startsWith('HTTP status') === true;
+    const isSettled = first.hasPassed || Boolean(first.status);
     const second = isSettled || other === undefined ? null : await tryCheck(other, page.from).catch(() => null);
     // The field shows the URL that has passed, so that the check gets this URL.
     if (other !== undefined && second?.hasPassed === true) typedUrl.value = other;

@@ -1,9 +1,15 @@
 /** Turns what people know about a problem into an item of a message. */
-import type { Finding } from '@starling/contract';
+import {
+  describeAffected,
+  describeAlsoAffected,
+  type Finding,
+  isPartOfCause,
+  namesOfAffected,
+} from '@starling/contract';
 import { kindOf } from '../../core/finding-kinds.js';
 import { measuredValueOf, withWordsOf } from '../../core/incidents/incident.js';
 import type { Problem } from '../../core/incidents/problem.js';
-import type { MessageItem } from './message.js';
+import type { IncidentSummary, MessageItem } from './message.js';
 import type { ProblemNews } from './problem-news.js';
 
 /** @param harmed the problem of the harm that the last alert has named, if this node still follows that problem */
@@ -52,4 +58,31 @@ export function lateItemOf(...[news, status, note, harmed]: Parameters<typeof it
 
 function durationOf({ durationMs }: Problem): { readonly durationSeconds?: number } {
   return durationMs === null ? {} : { durationSeconds: Math.round(durationMs / 1_000) };
+}
+
+/** Words the victims of an incident. @param namesAll true for an update about new victims */
+export function affectedLinesOf(
+  { finding: leading, toldHarm }: ProblemNews,
+  victims: readonly ProblemNews[],
+  isEnd: boolean,
+  namesAll: boolean,
+): Pick<IncidentSummary, 'affected' | 'alsoAffected' | 'affectedNames'> {
+  const listed = victims.filter((victim) => (isEnd ? victim.wasListed || victim.wasHeldBack : victim.isAlerting));
+  const brief = victims.filter((victim) => victim.wasHeldBack && !listed.includes(victim));
+  const others = listed.map(({ finding }) => finding).filter((finding) => !isPartOfCause(finding, leading));
+  const when = 'until then';
+  // An update about new victims must name them, even the check of the failed service.
+  const lasting = isEnd ? describeAffected(others, leading, { when }) : describeAlsoAffected(others, leading, namesAll);
+  const recovered = describeAffected(
+    brief.map(({ finding }) => finding),
+    undefined,
+    { when: 'for a short time' },
+  );
+  const affected = [lasting, recovered].filter((text) => text !== '').join('. ');
+  const ofEnd = isEnd &&
+    toldHarm && { alsoAffected: describeAlsoAffected(others, { ...leading, harm: toldHarm }, false, when) };
+  const names = leading.atRisk && {
+    affectedNames: namesOfAffected([...listed, ...brief].map(({ finding }) => finding)),
+  };
+  return affected === '' ? {} : { ...ofEnd, ...names, affected };
 }

@@ -30,6 +30,8 @@ export interface IncidentSummary {
   readonly severity: Finding['severity'];
   /** The line that lists the victims. Only the item of a cause with victims has this field. */
   readonly affected?: string;
+  /** The names in that line, if the cause also lists services at risk. */
+  readonly affectedNames?: readonly string[];
   /** Only in an end: the line without the harm, for a message that has already said that the harm is over. It may be empty. */
   readonly alsoAffected?: string | undefined;
 }
@@ -182,7 +184,8 @@ function newsBelowTitleOf(item: MessageItem, now: Date): string | null {
   const { finding, status, note } = item;
   if (note === 'acknowledged' && finding.acknowledged) return describeAcknowledgement(finding.acknowledged);
   if (isRemovedMachine(item)) return describeRemoval(finding);
-  if (note === 'missed' || note === 'welcome') return sentenceOf(item, now);
+  if (note === 'welcome') return `Starling is ${finding.text}`;
+  if (note === 'missed') return sentenceOf(item, now);
   return status === 'ended' ? (remarkOf(item) ?? recoveryOf(item, now, finding.harm)) : null;
 }
 
@@ -268,15 +271,15 @@ export function needsAction({ status, note }: MessageItem): boolean {
 /** Returns the rows below an item's sentence, or below the given title. An end lists only its victims. */
 export function rowsOf(item: MessageItem, title?: string, start?: string): IncidentRow[] {
   const { finding, status, incident } = item;
-  const affected = incident?.affected;
+  const { affected, affectedNames } = incident ?? {};
   if (status === 'begun')
-    return rowsOfIncident([finding], { title, start, affected, firstCommand: firstCommandOfItem(item) });
+    return rowsOfIncident([finding], { title, start, affected, affectedNames, firstCommand: firstCommandOfItem(item) });
   const isHarmNamed = (title === undefined ? harmOfSuspect(item) : finding.harm) !== undefined;
   const line = (isHarmNamed ? incident?.alsoAffected : undefined) ?? affected ?? '';
-  return line === '' ? [] : [{ type: 'visitors', text: line.replace(':', ' until then:') }];
+  return line === '' ? [] : [{ type: 'visitors', text: line }];
 }
 
-function firstCommandOfItem(item: MessageItem): FirstCommand | null {
+export function firstCommandOfItem(item: MessageItem): FirstCommand | null {
   const { finding } = item;
   // A message knows only the name of the finding's own machine.
   const [, node = ''] = (finding.about ?? '').split('/');

@@ -3,14 +3,7 @@
  * say what people have been told by any node. This file turns the difference into announcements, and delays them so that
  * an incident causes one message and the nodes take turns (PROTOCOL 8.11).
  */
-import {
-  describeAffected,
-  describeAlsoAffected,
-  type Finding,
-  groupBy,
-  printable,
-  isPartOfCause,
-} from '@starling/contract';
+import { type Finding, groupBy, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import { causeWaitMs } from '../../core/causes/grouping.js';
 import { type Problem, type Problems, rootOf, type SavedProblem } from '../../core/incidents/problem.js';
@@ -20,7 +13,7 @@ import type { Receipt } from '../../records/receipts.js';
 import { receiverNameOf, sinkIdOf } from './addresses.js';
 import type { Conventions } from './conventions.js';
 import { absenceAwaitsLateNodes, victimEndsWithKnownCause, warningAwaitsConfirmation } from './exceptions.js';
-import { itemOf, lateItemOf } from './item.js';
+import { affectedLinesOf, itemOf, lateItemOf } from './item.js';
 import { type IncidentSummary, type MessageItem, readNote } from './message.js';
 import { MissedFaults } from './missed-faults.js';
 import { announcedHarmOf, maxLagMs, ProblemNews, replacedCausesOf } from './problem-news.js';
@@ -396,18 +389,10 @@ function summariesIn(
   isEnd = cause.pending?.status === 'ended',
   namesAll = isAboutNewVictims(cause),
 ): (news: ProblemNews) => IncidentSummary {
-  const { finding: leading, toldHarm } = cause;
-  const { key: causeKey, cause: kind } = leading;
+  const { key: causeKey, cause: kind } = cause.finding;
   const summary = { id: cause.problem.incidentId, causeKey, kind, severity: cause.severity };
-  const listed = victims.filter((victim) => (isEnd ? victim.wasListed || victim.wasHeldBack : victim.isAlerting));
-  const brief = victims.filter((victim) => victim.wasHeldBack && !listed.includes(victim));
-  const others = listed.map(({ finding }) => finding).filter((finding) => !isPartOfCause(finding, cause.finding));
-  // An update about new victims must name them, even the check of the failed service.
-  const lasting = isEnd ? describeAffected(others, leading) : describeAlsoAffected(others, leading, namesAll);
-  const recovered = describeAffected(brief.map(({ finding }) => finding)).replace(':', ' for a short time:');
-  const affected = [lasting, recovered].filter((text) => text !== '').join('. ');
-  const ofEnd = isEnd && toldHarm && { alsoAffected: describeAlsoAffected(others, { ...leading, harm: toldHarm }) };
-  return (news) => (news === cause && affected !== '' ? { ...summary, ...ofEnd, affected } : summary);
+  const lines = affectedLinesOf(cause, victims, isEnd, namesAll);
+  return (news) => (news === cause ? { ...summary, ...lines } : summary);
 }
 
 /** Gives all members of an incident one spacing, and counts the latest message about the incident there. */

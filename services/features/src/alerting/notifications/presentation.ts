@@ -12,6 +12,7 @@
  */
 import { linesOfRow, muteNameOf, printable, titleOf } from '@starling/contract';
 import {
+  firstCommandOfItem,
   leadingItemsOf,
   levelOf,
   linesOf,
@@ -61,15 +62,17 @@ export function present(message: Notification, context: MessageContext): Present
   const more = others > 0 ? `, and ${others} more` : '';
   const subject = shorten(subjectOf(first)) + more;
   const links = linksOf(linkOf(message, context), needsAction(first) && first.finding.acknowledged === undefined);
-  const runLines = rowsOf(first).flatMap((row) => (row.type === 'run' ? linesOfRow(row).join('\n') : []));
+  const runRows = rowsOf(first).filter(({ type }) => type === 'run');
+  const examining = runRows.find(({ command = '' }) => command === firstCommandOfItem(first)?.command);
+  const wayBack = runRows.find((row) => row !== examining);
   return {
     state,
     subject,
     title: `${state}: ${subject}`,
     level,
     isCalming: level === 'resolved' || first.note === 'acknowledged',
-    firstCommand: runLines.find((line) => line.startsWith('Try first')) ?? null,
-    wayBack: runLines.find((line) => !line.startsWith('Try first')) ?? null,
+    firstCommand: examining ? linesOfRow(examining).join('\n') : null,
+    wayBack: wayBack ? linesOfRow(wayBack).join('\n') : null,
     links,
     buttons: links.every(({ url }) => isButtonUrl(url)) ? links : [],
   };

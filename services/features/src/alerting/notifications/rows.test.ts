@@ -56,7 +56,7 @@ it('an end says first what works again and after how long, and then names a caus
 
 it('an end does not list its own subject as affected', () => {
   const item = crashOn('web-1', { harm: { ...shop, link: 'lead' } });
-  const lines = { affected: 'Affected: blog, shop', alsoAffected: 'Also affected: blog' };
+  const lines = { affected: 'Affected until then: blog, shop', alsoAffected: 'Also affected until then: blog' };
   const incident = { id: '', causeKey: item.finding.key, kind: '', severity: 'critical', ...lines } as const;
   expect(bodyOf([{ ...item, incident, status: 'ended' }]).slice(1)).toEqual(['Also affected until then: blog']);
 });
@@ -79,12 +79,13 @@ it('a figure stands in the sentence of its lead, and a wait or a change in the t
     type: 'change',
     title: '/a was changed on b just before',
     text: 'Changed just before, on b: /a was changed',
+    belowTitle: '',
   };
   const below = (...leads: NonNullable<Finding['leads']>): string[] =>
     bodyOf([{ finding: { ...shop, leads }, status: 'begun' }]).slice(1);
-  expect(below(errors, { ...change, type: 'earlier-change' })).toEqual([`Lead: ${errors.text}`, change.text]);
+  expect(below(errors, { ...change, type: 'earlier-change' })).toEqual([errors.text, change.text]);
   expect(below({ type: 'wait', title: 'db hangs', text: 'db hangs (up to 19 s)' })).toEqual([]);
-  expect(below(change, errors)).toEqual([`Lead: ${errors.text}`]);
+  expect(below(change, errors)).toEqual([errors.text]);
 });
 
 it('each of several incidents has its own rows, and its own change comes before a shared change', () => {

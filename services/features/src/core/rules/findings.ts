@@ -17,13 +17,14 @@ export function conditionFindings({ nodes, localTime, record, nameOf }: FinderVi
       const facts = published?.find((one) => one.id === id);
       const { isTimeout = false, culprit = '' } = published === undefined ? factsInCondition(text) : (facts ?? {});
       const named: NamedFacts = Object.fromEntries(facts?.named?.map(({ name, value }) => [name, value]) ?? []);
-      const { portFault, ending, thresholdText } = named;
+      const { portFault, ending, thresholdText, thresholdOf } = named;
       const evidence = {
         ...figures,
         ...(isTimeout && { failure: 'timeout' }),
         ...(culprit !== '' && { culprit: printable(culprit) }),
         ...(portFault !== undefined && { portFault: printable(portFault) }),
         ...(thresholdText !== undefined && { thresholdText: printable(thresholdText) }),
+        ...(thresholdOf === 'increase' && { thresholdOf }),
         ...(ending !== undefined && { ending: printable(ending) }),
       };
       const cause = ruleOf({ id });

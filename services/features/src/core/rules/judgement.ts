@@ -174,6 +174,7 @@ export class Judgement {
     const named = {
       ...(hasDefaultText && values !== null && { ...values, ...facts }),
       ...this.#thresholdFactsOf(crossed),
+      ...(this.#measure === 'increase' && kindOf(this.name).rule === undefined && { thresholdOf: 'increase' }),
       ...(facts?.['partOf'] !== undefined && { partOf: facts['partOf'] }),
     };
     this.#condition = {

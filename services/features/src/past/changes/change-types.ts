@@ -55,11 +55,14 @@ function describeFiles({ type, subject, detail, others }: JournalEntry): string 
 
 const titleOfRollout = describeWorkload('was rolled out');
 
-function describeRollout(change: JournalEntry): string {
-  const { detail, former, transition } = change;
+function describeImages({ detail, former, transition }: JournalEntry): string {
   // `detail` has the id in place of a long name. Where a tag has moved, only the ids differ.
   const image = transition === undefined || former === transition.fromId ? detail : transition.to;
-  return `${titleOfRollout(change)}${former === undefined ? '' : `: its image went from ${former} to ${image}`}`;
+  return former === undefined ? '' : `its image went from ${former} to ${image}`;
+}
+
+function describeRollout(change: JournalEntry): string {
+  return [titleOfRollout(change), describeImages(change)].filter((part) => part !== '').join(': ');
 }
 
 function describeLink({ subject }: JournalEntry, predicate: string): string {
@@ -139,6 +142,16 @@ export function describeChangeBriefly(change: PlacedChange): string {
   const { type, subject, declared } = change;
   const { describe, title = describe } = typeDefinitions[type];
   return printable(declared === undefined ? title(change) : wordsOfDeclared(subject, declared).title);
+}
+
+/** Returns the row that adds the details to a title with `describeChangeBriefly`, or '' if the change has no details. */
+export function describeChangeDetails(change: PlacedChange): string {
+  const { type, subject, declared } = change;
+  const rowOf = (details: string): string => details && printable(`Changed: ${details}`);
+  if (declared !== undefined) return wordsOfDeclared(subject, declared).details && rowOf(declared.text);
+  if (type === 'rollout') return rowOf(describeImages(change));
+  const text = printable(typeDefinitions[type].describe(change));
+  return text === describeChangeBriefly(change) ? '' : rowOf(text);
 }
 
 /** Converts a change to its API form. Its texts come from other nodes, so unprintable characters are replaced. */

@@ -7,28 +7,36 @@ import { findNode } from '../../core/find-node.js';
 import { type PlacedChange, toListedChange } from './change-types.js';
 import { NetworkChanges, observedJournalOf } from './network-journal.js';
 import { type JournalEntry, makeChange, maxSubjectBytes } from './record.js';
+import { pastOfService } from './service-past.js';
 
 /** Maximum number of changes in one API response. The newest changes are kept. */
 const maxListed = 5_000;
 
 export function changeHandlers(
-  { network, self, clock }: Pick<FeatureContext, 'network' | 'self' | 'clock'>,
+  { network, self, clock, graph }: Pick<FeatureContext, 'network' | 'self' | 'clock' | 'graph'>,
   addMark: (mark: JournalEntry) => Promise<void>,
-): Pick<RouteHandlers, 'listChanges' | 'addMark'> {
+): Pick<RouteHandlers, 'listChanges' | 'getServicePast' | 'addMark'> {
+  const list = (from = '24h', node?: string): ChangesResponse => {
+    const view = currentViewOf(network);
+    // Restore the "+" of a time zone offset, which URL decoding turns into a space if the client did not escape it.
+    const start = readTime(from.replace(/(?<=T.*\d) (?=\d\d:?\d\d$)/, '+'), clock.now().wallMs);
+    if (!start.ok) throw new ProblemError('malformed-request', `from: ${start.reason}.`);
+    const only = node === undefined ? undefined : findNode(view.nodes, node);
+    const all = new NetworkChanges(view, start.value, Number.POSITIVE_INFINITY);
+    const { changes, omitted } =
+      only === undefined ? all.newest(maxListed) : { changes: [...all.get(null), ...all.get(only.id)], omitted: 0 };
+    const unknown = (only === undefined ? view.nodes : [only]).filter(
+      ({ id }) => observedJournalOf(view, id) === undefined,
+    );
+    return { ...answerOf(view, changes, omitted), withoutJournal: unknown.map(({ id }) => view.nameOf(id)) };
+  };
   return {
-    listChanges: ({ query: { from = '24h', node } }) => {
-      const view = currentViewOf(network);
-      // Restore the "+" of a time zone offset, which URL decoding turns into a space if the client did not escape it.
-      const start = readTime(from.replace(/(?<=T.*\d) (?=\d\d:?\d\d$)/, '+'), clock.now().wallMs);
-      if (!start.ok) throw new ProblemError('malformed-request', `from: ${start.reason}.`);
-      const only = node === undefined ? undefined : findNode(view.nodes, node);
-      const all = new NetworkChanges(view, start.value, Number.POSITIVE_INFINITY);
-      const { changes, omitted } =
-        only === undefined ? all.newest(maxListed) : { changes: [...all.get(null), ...all.get(only.id)], omitted: 0 };
-      const unknown = (only === undefined ? view.nodes : [only]).filter(
-        ({ id }) => observedJournalOf(view, id) === undefined,
-      );
-      return { ...answerOf(view, changes, omitted), withoutJournal: unknown.map(({ id }) => view.nameOf(id)) };
+    listChanges: ({ query: { from, node } }) => list(from, node),
+    getServicePast: ({ query: { subject = '', from } }) => {
+      if (!/^[a-z]+\/\w*\//.test(subject))
+        throw new ProblemError('malformed-request', 'subject: expected an id of /v1/graph, such as "check//shop".');
+      const { asOf, changes } = list(from);
+      return { asOf, ...pastOfService(subject, graph(), changes) };
     },
     addMark: async ({ query: { text = '', node } }) => {
       const view = currentViewOf(network);

@@ -14,6 +14,7 @@
  * If several machines have the same fault, the finding also says what sets them apart from the healthy machines, such
  * as their kernel version (shared-facts.ts).
  */
+import type { Finding } from '@starling/contract';
 import { readBoolean, setting } from '@starling/runtime';
 import { scanIntervalMs } from '../../platform/machine/machine.js';
 import {
@@ -153,9 +154,11 @@ export const changesFeature: Feature<typeof settings> = {
     context.scheduler.every(scanIntervalMs, scan);
     await save();
 
-    const policyChanges = watchPolicyChanges(context.policy);
+    const policyChanges = watchPolicyChanges(context.policy, () => clock.now().wallMs);
+    const hasKnownStart = (finding: Finding): boolean =>
+      !policyChanges.isOfNewRule(finding, context.rule(finding.cause)?.overSeconds ?? 0);
     return {
-      review: (findings, view, graph) => withPrecedingChanges(findings, view, graph, policyChanges.has),
+      review: (findings, view, graph) => withPrecedingChanges(findings, view, graph, policyChanges.has, hasKnownStart),
       reviewStage: 'annotate',
       handlers: changeHandlers(context, async (mark) => {
         observer.journal.add(mark);

@@ -61,6 +61,16 @@ function draftOf(subject: FindingDraft['subject'], text: string): FindingDraft {
 }
 
 describe('a finding of one machine', () => {
+  it('names a rollout before an edit of the same second, because Docker rounds its times down', () => {
+    const changes = [
+      before(0.2, 'rollout', 'container shop/web'),
+      before(0.19, 'edited', '/etc/shop.yaml', 'container shop/web'),
+    ];
+    expect(sentencesOf({ a: { changes, fault: 'fails', culprit: 'container shop/web' } })['a']).toMatch(
+      /rolled out.*shop\.yaml/,
+    );
+  });
+
   it('names older changes of the service that grows, if the finding is a forecast', () => {
     const changes = [before(300, 'restarted', 'checkout.service'), before(20, 'upgraded', 'openssl')];
     const text = 'memory will run out in about 3 hours; growing: checkout.service';

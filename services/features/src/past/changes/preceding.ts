@@ -18,7 +18,7 @@ import type { Graph } from '../../core/causes/graph.js';
 import { hasOnlyScatteredHarm, isWitnessedCause } from '../../core/causes/leads.js';
 import type { FinderView } from '../../core/finder.js';
 import { isHarm, kindOf } from '../../core/finding-kinds.js';
-import { describeChangeBriefly, type PlacedChange, toListedChange } from './change-types.js';
+import { describeChangeBriefly, describeChangeDetails, type PlacedChange, toListedChange } from './change-types.js';
 import { GoodProbes } from './good-probes.js';
 import { NetworkChanges } from './network-journal.js';
 import { type PolicyChanges, Relevance } from './relevance.js';
@@ -39,8 +39,9 @@ export function withPrecedingChanges(
   view: FinderView,
   graph?: Graph,
   hasPolicyChanged: PolicyChanges = (): boolean => false,
+  hasKnownStart: (finding: Finding) => boolean = (): boolean => true,
 ): readonly Finding[] {
-  const causes = findings.filter(({ role, since }) => role !== 'affected' && since !== null);
+  const causes = findings.filter(({ role, since }) => role !== 'affected' && since !== null).filter(hasKnownStart);
   if (causes.length === 0) return findings;
   const firstStartMs = causes.reduce((first, cause) => Math.min(first, startMsOf(cause)), Infinity);
   const nowMs = Date.parse(view.asOf.time);
@@ -114,6 +115,7 @@ function leadOfChange({ change, isFresh }: SelectedChange, listed: Change, { sin
     type: isFresh ? 'change' : 'earlier-change',
     title: `${describeChangeBriefly(change)}${place && ` on ${place}`} ${before}`,
     text: `Changed ${before}${place && `, on ${place}`}: ${text}${remark}`,
+    belowTitle: describeChangeDetails(change),
     time,
     ...(wayBack && { wayBack }),
     ...(name !== '' && { machine: name }),

@@ -4,12 +4,21 @@
  * /etc/hosts, a firewall and a library belong to no service. A change with an owner (owners.ts) must not belong to another
  * application. The time of a change decides the rest (preceding.ts).
  */
-import { factsOf, fileChangeTypes, type Finding, isOfOtherApplication, startMsOf } from '@starling/contract';
+import {
+  type Change,
+  factsOf,
+  fileChangeTypes,
+  type Finding,
+  isOfOtherApplication,
+  startMsOf,
+} from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { type Graph, isAssumedSharedNeed } from '../../core/causes/graph.js';
 import { hasOnlyScatteredHarm } from '../../core/causes/leads.js';
 import { type Need, parseSubject, type SubjectId, subjectId, type SubjectType } from '../../core/causes/subject.js';
 import { kindOf } from '../../core/finding-kinds.js';
+import { serviceOfRule } from '../../core/selected-series.js';
+import { containerUnitOf } from '../../platform/machine/unit-names.js';
 import { selectsAnyOf } from './network-policies.js';
 import type { PlacedChange } from './change-types.js';
 import { isOfWorkload, isWorkload, ownersOf } from './owners.js';
@@ -96,7 +105,10 @@ export class Relevance {
     if (node === null) return type === 'mark' || this.isOnPath(change);
     // Nodes up to release 0.3.0 report each pod that comes or goes, which is no change of its workload.
     if (isOfWorkload(change)) return type === 'rollout' && this.isOnPath(change);
-    return this.machines.has(node) && !this.#isOfOtherApplication(change) && this.#fitsFinding(change);
+    if (!this.machines.has(node)) return false;
+    return (
+      !belongsElsewhere({ type, owners: ownersOf(change) }, this.#application, this.#graph) && this.#fitsFinding(change)
+    );
   }
 
   /** A new check that has passed once is written correctly, so the policy is not to blame for its outage. */
@@ -121,16 +133,6 @@ export class Relevance {
     return type !== 'renamed' || cause === 'name-shared';
   }
 
-  #isOfOtherApplication(change: PlacedChange): boolean {
-    const graph = this.#graph;
-    const owners = ownersOf(change);
-    const servesSite = (id: SubjectId): boolean => graph !== undefined && servingSubjectsOf(graph).has(id);
-    if (!isOfOtherApplication({ type: change.type, owners }, this.#application, servesSite)) return false;
-    // The check of a site behind a shared proxy needs only its backend.
-    const routers = [...this.#path].flatMap((id) => (id.startsWith('check/') ? (graph?.routersOf(id) ?? []) : []));
-    return !routers.some((port) => graph?.unitsBehind(port).some((unit) => owners.includes(unit)));
-  }
-
   /** Returns true if the changed unit, container, port, mount or Kubernetes object is a subject of the path. */
   isOnPath(change: PlacedChange): boolean {
     if (change.declared?.kind === 'NetworkPolicy') return selectsAnyOf(change.subject, change.declared, this.#path);
@@ -144,6 +146,19 @@ export class Relevance {
   }
 }
 
+/** Returns true if a change of a machine belongs to another application than the subjects of a path. */
+export function belongsElsewhere(
+  change: Pick<Change, 'type' | 'owners'>,
+  path: ReadonlySet<SubjectId>,
+  graph: Graph | undefined,
+): boolean {
+  const servesSite = (id: SubjectId): boolean => graph !== undefined && servingSubjectsOf(graph).has(id);
+  if (!isOfOtherApplication(change, path, servesSite)) return false;
+  // The check of a site behind a shared proxy needs only its backend.
+  const routers = [...path].flatMap((id) => (id.startsWith('check/') ? (graph?.routersOf(id) ?? []) : []));
+  return !routers.some((port) => graph?.unitsBehind(port).some((unit) => change.owners?.includes(unit)));
+}
+
 /** Starling serves no request, so its own release explains only its own faults. */
 function isOfStarling({ type, subject }: PlacedChange): boolean {
   return type === 'version' || ((type === 'upgraded' || type === 'installed') && subject === 'starling');
@@ -152,7 +167,10 @@ function isOfStarling({ type, subject }: PlacedChange): boolean {
 /** Returns the subject of a finding, and the unit or the workloads that its facts name, such as the largest consumer. */
 function subjectsOf(finding: Finding): SubjectId[] {
   const { unit = '', culprit = '', workload = '', workloads = '' } = factsOf(finding);
-  const names = [unit, culprit, workload, ...String(workloads).split(/[, ]+/)]
+  const service = serviceOfRule(finding);
+  // The label of a series does not say whether its service is a workload, a container or a systemd unit.
+  const labelled = service === undefined ? [] : [service, containerUnitOf(service), `${service}.service`];
+  const names = [unit, culprit, workload, ...labelled, ...String(workloads).split(/[, ]+/)]
     .map(String)
     .filter((name) => name !== '');
   return [
@@ -176,7 +194,7 @@ function isInUse(need: Need): boolean {
   return isKnown(need) && need.state !== 'idle';
 }
 
-function isKnown(need: Need): boolean {
+export function isKnown(need: Need): boolean {
   return need.isGuess !== true && !isAssumedSharedNeed(need);
 }
 

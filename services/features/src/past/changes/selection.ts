@@ -90,7 +90,9 @@ export function selectChanges({
     0.8 * Number(change.type === 'touched');
   selected.sort(
     (a, b) =>
-      scoreOf(b) - scoreOf(a) || b.change.atMs - a.change.atMs || a.change.signer.localeCompare(b.change.signer),
+      scoreOf(b) - scoreOf(a) ||
+      latestStartOf(b.change) - latestStartOf(a.change) ||
+      a.change.signer.localeCompare(b.change.signer),
   );
   const distinct = [...groupBy(selected, ({ change }) => identityOf(change)).values()].map(([first]) => first);
   const hasFresh = distinct.some(({ change, isFresh }) => isFresh && change.type !== 'touched');
@@ -99,6 +101,11 @@ export function selectChanges({
     isTelling:
       item.isFresh || (!hasFresh && actsSlowly(item.change, finding, relevance)) || item.change.type === 'mark',
   }));
+}
+
+/** Docker dates a container in whole seconds, so a rollout may seem older than the edit of the Compose file before it. */
+function latestStartOf({ type, node, atMs }: PlacedChange): number {
+  return type === 'rollout' && node !== null ? atMs + toleranceMs : atMs;
 }
 
 /** A restart after the start of a fault is an attempt at a repair, and does not make an earlier edit fresh. */

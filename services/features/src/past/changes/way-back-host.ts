@@ -21,8 +21,7 @@ const openFolder =
 /** No honest node follows the links of the system. */
 const systemLink = /^\/(?:(?:boot|etc|lib\w*|s?bin|usr)\/|[^/]*$)/;
 const composeNotes = [
-  'First export any variables that your deployment takes from its shell.',
-  'The next plain "docker compose up" reverts this, unless you also change the files of the project.',
+  'First export the variables of your deployment. The next plain "docker compose up" reverts this.',
 ];
 
 /** @param changes the changes with the same subject, oldest first */

@@ -28,3 +28,10 @@ it('the chart of a long incident keeps its start after the results are gone, and
   expect(chart?.values.length).toBeLessThanOrEqual(reportLimits.maxChartSteps);
   expect(chart?.values.filter((value, i, all) => value !== all[i - 1])).toEqual([0, 1, null, 1]);
 });
+
+it('the probes pass until the last passed probe, and fail from the first failed probe on', async () => {
+  const onset = { passedAtMs: 598 * minuteMs, failedAtMs: 599 * minuteMs };
+  const subjects = { cause: findingOf('', 'check:shop'), check: 'shop', onset, startMs, untilMs: 601 * minuteMs };
+  const [chart] = await readCharts(contextWith(500, 601), subjects, []);
+  expect(chart?.values.filter((_, step) => step % 6 === 0).slice(-4)).toEqual([0, null, 1, 1]);
+});

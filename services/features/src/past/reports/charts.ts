@@ -14,7 +14,8 @@ import {
 import { parseSubject } from '../../core/causes/subject.js';
 import type { FeatureContext } from '../../core/feature.js';
 import { kindOf } from '../../core/finding-kinds.js';
-import { reportLimits } from './kept.js';
+import { ruleSeriesOf } from '../../core/selected-series.js';
+import { type Onset, reportLimits } from './kept.js';
 
 const leadMs = 15 * 60_000;
 /** A chart ends this long after its incident. */
@@ -37,13 +38,15 @@ export interface ChartSubjects {
   readonly check: string | undefined;
   /** The finding about real requests, if it shows the harm better than the probes do. */
   readonly requests?: Finding | undefined;
+  /** From the last passed probe of that check to its first failed probe. */
+  readonly onset?: Onset | undefined;
   readonly startMs: number;
   readonly untilMs: number;
 }
 
 export async function readCharts(
   { past, network }: Pick<FeatureContext, 'past' | 'network'>,
-  { cause, check, requests, startMs, untilMs }: ChartSubjects,
+  { cause, check, requests, onset, startMs, untilMs }: ChartSubjects,
   earlier: readonly ReportChart[],
 ): Promise<ReportChart[]> {
   const grid = gridOf(startMs - leadMs, untilMs);
@@ -88,7 +91,27 @@ export async function readCharts(
   const lost = earlier.filter(
     (old) => old.subject === cause.name && !charts.some((chart) => chart.subject === old.subject),
   );
-  return [...merged, ...lost].filter(({ values }) => values.some((value) => value !== null));
+  return [...merged.map((chart) => withOnset(chart, onset)), ...lost].filter(({ values }) =>
+    values.some((value) => value !== null),
+  );
+}
+
+/**
+ * The result of a check stays good until a failure is confirmed. This function dates the failure back to the first failed
+ * probe, and leaves the time since the last passed probe unknown.
+ */
+function withOnset(chart: ReportChart, onset: Onset | undefined): ReportChart {
+  if (chart.metric !== 'failing' || onset === undefined) return chart;
+  const stepOf = (atMs: number): number =>
+    Math.max(0, Math.floor((atMs - Date.parse(chart.start)) / (1_000 * chart.stepSeconds)));
+  const failed = stepOf(onset.failedAtMs);
+  const confirmed = chart.values.findIndex((value, step) => step >= failed && (value ?? 0) > 0);
+  if (confirmed < 0) return chart;
+  const values = chart.values.map((value, step) => {
+    if (value !== 0 || step < stepOf(onset.passedAtMs) || step > confirmed) return value;
+    return step < failed ? null : (chart.values[confirmed] ?? null);
+  });
+  return { ...chart, values };
 }
 
 function requestChartOf(
@@ -114,6 +137,7 @@ function requestChartOf(
 
 /** Returns the metrics that explain a cause. A flag or a forecast of Starling draws no telling line. */
 function metricsOf(cause: Finding, definitions: Readonly<Record<string, MetricInfo>>): readonly string[] {
+  if (ruleSeriesOf(cause) !== undefined) return [];
   const judged = String(factsOf(cause).metric);
   const { name = '', attributes = {} } = Object.hasOwn(definitions, judged) ? (definitions[judged] ?? {}) : {};
   const isTelling = name !== '' && (!name.startsWith('starling.') || knownTitle(name, attributes) !== null);

@@ -1,5 +1,5 @@
 /** Collects the evidence of each incident while the network still has it, and saves the evidence. */
-import { type Change, type ExaminedService, factsOf, type Finding } from '@starling/contract';
+import { type Change, type ExaminedService, factsOf, type Finding, startMsOf } from '@starling/contract';
 import { blindSpotsKind, scanBlindSpots } from '../../core/blind-spots.js';
 import { parseSubject } from '../../core/causes/subject.js';
 import type { Graph } from '../../core/causes/graph.js';
@@ -13,7 +13,14 @@ import { readCharts, trailMs } from './charts.js';
 import { type IncidentEntries, incidentsIn, periodOf } from './entries.js';
 import { eventOfChange, isSameChange } from './events.js';
 import { mainHarmOf } from './headline.js';
-import { type ChainLink, type KeptEvidence, type KeptMessage, leastNeededEvidence, reportLimits } from './kept.js';
+import {
+  type ChainLink,
+  type KeptEvidence,
+  type KeptMessage,
+  leastNeededEvidence,
+  type Onset,
+  reportLimits,
+} from './kept.js';
 
 /** The evidence of an incident is final this long after its end. By then, the message about the end has been sent. */
 const settlingMs = trailMs + 4 * 60_000;
@@ -163,7 +170,9 @@ export class EvidenceCollector {
     this.#state.track(() => ({ incidents: [...this.#byId.values()] }));
   }
 
-  async #read(incident: IncidentEntries): Promise<Pick<KeptEvidence, 'chain' | 'changes' | 'scanGaps' | 'charts'>> {
+  async #read(
+    incident: IncidentEntries,
+  ): Promise<Pick<KeptEvidence, 'chain' | 'changes' | 'scanGaps' | 'onset' | 'charts'>> {
     const { cause, victims } = incident;
     const { startMs, endMs } = periodOf(incident);
     const nowMs = this.#nowMs;
@@ -182,11 +191,13 @@ export class EvidenceCollector {
       Math.min(nowMs, endMs + changeLagMs),
     );
     const changes = [...(known?.changes ?? [])];
-    for (const change of seen.map(eventOfChange))
+    for (const change of seen.map((listed) => eventOfChange(listed, view.nodes.length === 1)))
       if (!changes.some((other) => isSameChange(other, change))) changes.push(change);
     const [harm] = mainHarmOf(incident, chain[0]?.subjects[0]);
     const shown = (harm ?? cause).finding;
+    const onset = known?.onset ?? onsetOf(shown, graph);
     const subjects = {
+      onset,
       cause: cause.finding,
       check: factsOf(shown).check,
       requests: factsOf(shown).counted === undefined ? undefined : shown,
@@ -197,6 +208,7 @@ export class EvidenceCollector {
     const scanGaps = scanGapsOf(chain, view);
     return {
       chain,
+      ...(onset && { onset }),
       ...(scanGaps.length > 0 && { scanGaps }),
       changes: firstAndLast(changes.sort((a, b) => a.time.localeCompare(b.time))),
       charts: await readCharts(this.#context, subjects, earlier),
@@ -221,6 +233,14 @@ function scanGapsOf(chain: readonly ChainLink[], { record, nameOf }: FinderView)
       .filter(({ what }) => what === scanBlindSpots.partial || what === scanBlindSpots.whole)
       .map(({ what, reason }) => `The ${what} on ${nameOf(node)} were not read: ${reason}.`),
   );
+}
+
+function onsetOf(harm: Finding, graph: Graph): Onset | undefined {
+  const passedAtMs = harm.cause === 'check-down' ? graph.workedAtMs(harm.about ?? '') : undefined;
+  const failedAtMs = startMsOf(harm);
+  return passedAtMs !== undefined && passedAtMs > 0 && passedAtMs <= failedAtMs
+    ? { passedAtMs, failedAtMs }
+    : undefined;
 }
 
 function isWorthKeeping({ cause, victims }: IncidentEntries): boolean {

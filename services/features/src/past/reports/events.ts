@@ -25,12 +25,13 @@ export function eventsOf(
   incident: IncidentEntries,
   kept: KeptEvidence | undefined,
   notes: readonly ShownNote[],
+  isOneHost = false,
 ): ReportEvent[] {
   const members = [incident.cause, ...incident.victims];
   const changes = [
     ...members
       .flatMap(({ finding: { changes = [], otherChanges = [] } }) => [...changes, ...otherChanges])
-      .map(eventOfChange),
+      .map((change) => eventOfChange(change, isOneHost)),
     ...(kept?.changes ?? []),
   ];
   const acknowledgements = new Map(
@@ -82,10 +83,9 @@ export function eventOfNote(note: ShownNote): ReportEvent {
   };
 }
 
-export function eventOfChange({ time, type, subject, detail, text, name }: Change): TimedText {
-  const what = type === 'mark' ? `somebody announced "${subject}"` : text;
+export function eventOfChange({ time, type, detail, text, name }: Change, isOneHost = false): TimedText {
   const version = type === 'upgraded' && detail !== '' ? ` (${detail})` : '';
-  return { time, text: `${what}${version}${name && ` on ${name}`}` };
+  return { time, text: `${text}${version}${name === '' || isOneHost ? '' : ` on ${name}`}` };
 }
 
 export function isSameChange(a: TimedText, b: TimedText): boolean {

@@ -25,6 +25,12 @@ export interface KeptMessage {
   readonly type: 'alert' | 'end';
 }
 
+/** The Unix times of the last passed probe before an outage, and of the first failed probe. */
+export interface Onset {
+  readonly passedAtMs: number;
+  readonly failedAtMs: number;
+}
+
 /** The facts about an incident that the network soon forgets. */
 export interface KeptEvidence {
   /** The id of the leading entry in the incident log. */
@@ -38,6 +44,7 @@ export interface KeptEvidence {
   readonly changes: readonly Pick<ReportEvent, 'time' | 'text'>[];
   /** One sentence for each machine of the chain whose scan for changed files has failed. */
   readonly scanGaps?: readonly string[];
+  readonly onset?: Onset;
   readonly messages: readonly KeptMessage[];
   readonly charts: readonly ReportChart[];
 }
@@ -115,7 +122,7 @@ export const evidenceFile: StateDeclaration<{ readonly incidents: readonly KeptE
             }),
           ),
         },
-        { scanGaps: texts },
+        { scanGaps: texts, onset: stored.object({ passedAtMs: stored.number, failedAtMs: stored.number }) },
       ),
     ),
   }),

@@ -85,7 +85,10 @@ export function markdownOf(report: IncidentReport, asOf: Pick<AsOf, 'name' | 'ti
     ),
     ...section(
       'Measurements',
-      report.charts.flatMap((chart) => describeChart(chart, report) ?? []).map((text) => `- ${text}`),
+      report.charts
+        .filter(({ metric }) => metric !== 'duration')
+        .flatMap((chart) => describeChart(chart, report) ?? [])
+        .map((text) => `- ${text}`),
     ),
     ...section(
       'Not examined',

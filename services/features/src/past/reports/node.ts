@@ -43,6 +43,7 @@ export const reportsFeatureWith = (
             ...incident,
             others,
             kept,
+            isOneHost: network.nodeCount() === 1,
             notes: withSignerNames(context, notesOn(incident, notes.all(), entries)).map(withId),
           });
         },

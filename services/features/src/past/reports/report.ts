@@ -18,14 +18,17 @@ import {
   isRatio,
   joinIncident,
   listOf,
+  namesOfAffected,
   printable,
   raisesAlert,
   type ReportChart,
   type ReportEvent,
+  type SelectedSeries,
   titleOfIncident,
 } from '@starling/contract';
 import { isWitnessedCause } from '../../core/causes/leads.js';
 import { kindOf } from '../../core/finding-kinds.js';
+import { probeSeriesOf, ruleSeriesOf, usageSeriesOf } from '../../core/selected-series.js';
 import { adviceOf } from './advice.js';
 import { sumOf } from '../../records/request-counts.js';
 import { causesOf, type IncidentEntries, leadsOf, periodOf, worstSecondsOf } from './entries.js';
@@ -39,6 +42,8 @@ import { rowsOf } from './rows.js';
 export interface ReportFacts extends IncidentEntries {
   /** Absent for an incident that this node did not see, or saw with an earlier release. */
   readonly kept?: KeptEvidence | undefined;
+  /** True if the network has one machine, which the changes then need not name. */
+  readonly isOneHost?: boolean;
   readonly notes?: readonly ShownNote[];
   /** The other incidents that the node knows; absent if they were not read. */
   readonly others?: readonly IncidentEntries[];
@@ -53,7 +58,11 @@ export function answerOf(asOf: IncidentReportResponse['asOf'], facts: ReportFact
 }
 
 /** Returns as much of a report as the route `getIncident` allows, for a node of a release without reports. */
-export function reportFromLog({ asOf, incident, whole }: IncidentResponse): IncidentReportResponse {
+export function reportFromLog({
+  asOf,
+  incident,
+  whole,
+}: Pick<IncidentResponse, 'asOf' | 'incident' | 'whole'>): IncidentReportResponse {
   return answerOf(asOf, { cause: whole?.cause ?? incident, victims: whole?.affected ?? [] });
 }
 
@@ -65,7 +74,7 @@ function reportOf(facts: ReportFacts): IncidentReport {
   const examined = kept?.examined.length ? kept.examined : (finding.examined ?? []);
   const outermost = kept?.chain[0]?.subjects[0];
   const headline = headlineOfIncident(facts, outermost);
-  const events = eventsOf(facts, kept, notes);
+  const events = eventsOf(facts, kept, notes, facts.isOneHost);
   const harm = mainHarmOf(facts, outermost);
   const { rows, omittedRows } = rowsOf(facts, kept, examined);
   // The kept chain knows the unit behind a port, as the graph did.
@@ -74,7 +83,10 @@ function reportOf(facts: ReportFacts): IncidentReport {
   const leads = isWitnessedCause(finding) ? [] : leadsOf(cause);
   const title = printable(titleOfIncident(cause));
   const firstCommand = firstCommandOf({ ...finding, examined: [...examined] }, { edges }, () => finding.name);
-  const shownNames = new Set(rows.flatMap(({ name, place }) => [name, `${name} on ${place.replace(/,.*/, '')}`]));
+  const shownNames = new Set([
+    ...rows.map(({ name }) => name),
+    ...victims.flatMap((victim) => namesOfAffected([victim.finding])),
+  ]);
   return {
     id: joined.id,
     title,
@@ -102,8 +114,18 @@ function reportOf(facts: ReportFacts): IncidentReport {
     firstCommand,
     meaning: kindOf(finding.cause).meaning,
     charts: (kept?.charts ?? []).map((chart) => withThreshold(chart, finding)),
+    series: seriesOf(facts, harm[0]?.finding),
     cause: { key: finding.key, cause: finding.cause },
   };
+}
+
+/** Returns the series of the rule that has fired, or else the response time of the harm and the usage of the cause. */
+function seriesOf({ cause: { finding }, kept }: ReportFacts, harmed = finding): SelectedSeries[] {
+  const ofRule = ruleSeriesOf(finding);
+  if (ofRule !== undefined) return [ofRule];
+  const { check } = factsOf(harmed);
+  const responseTime = check === undefined ? [] : probeSeriesOf([check]).slice(0, 1);
+  return [...responseTime, ...usageSeriesOf([finding.about ?? '', ...(kept?.chain.at(-1)?.subjects ?? [])])];
 }
 
 /** The chart of a counter shows a rate, which the threshold of an increase does not fit. */
@@ -185,12 +207,11 @@ function evidenceOf(facts: ReportFacts, examined: readonly ExaminedService[]): I
     .filter(({ signs, lines }) => signs.length + lines.length > 0)
     .sort((a, b) => Number(b.role === 'cause') - Number(a.role === 'cause'));
   const read = examined.filter((one) => one.role !== 'cause' && one.gaps === undefined && !withSigns.includes(one));
-  // A sign and its lead may have been measured at different times, so their figures are not compared.
-  const withoutFigures = (text: string): string => text.replaceAll(/ \([^()]*\)/g, '');
-  const said = [describeFinding(finding), ...leadsOf(facts.cause).map(({ text }) => text)].map(withoutFigures);
+  const told = [finding, ...leadsOf(facts.cause)].map(({ about }) => about);
   const signsOf = (one: ExaminedService): string => `${placeOf(one)} ${one.signs.join(', ')}`;
+  // The only sign of the cause or of a lead already stands in the title or in a row.
   const isNew = (one: ExaminedService): boolean =>
-    one.lines.length > 0 || !said.some((text) => text.includes(withoutFigures(signsOf(one))));
+    one.lines.length > 0 || one.signs.length > 1 || !told.includes(one.about);
   const plain = [
     ...(isMeasured && !thresholdText ? [describeLimit(finding.cause, String(metric), threshold)] : []),
     ...(url === undefined ? [] : [`The probes went to ${url}`]),
@@ -275,7 +296,7 @@ function otherFaultsOf(facts: ReportFacts): IncidentReport['otherFaults'] {
     const { key, cause: kind } = other.cause.finding;
     const isAlerting = [other.cause, ...other.victims].some(({ finding }) => finding.isQuiet !== true);
     if (isAlerting && !kindOf(kind).isTransient && !faults.has(key))
-      faults.set(key, { text: describeFinding(other.cause.finding), reason: unconnected });
+      faults.set(key, { text: titleOfIncident(other.cause), reason: unconnected });
   }
   for (const { finding } of [cause, ...victims]) faults.delete(finding.key);
   // The evidence already names the faults that are possibly related.

@@ -13,6 +13,7 @@ import {
   type ReportSpan,
 } from '@starling/contract';
 import { isHarm, kindOf } from '../../core/finding-kinds.js';
+import { serviceOfRule } from '../../core/selected-series.js';
 import { labelOf } from './chain.js';
 import { type IncidentEntries, phasesOf, type ReportEntry } from './entries.js';
 import { mainHarmOf, sortByHarm } from './headline.js';
@@ -92,6 +93,8 @@ function linkOf(entry: ReportEntry): ChainLink {
   const { finding } = entry;
   const subjects = [subjectOf(entry)];
   const { about = '', name, node } = finding;
+  const service = serviceOfRule(finding);
+  if (service !== undefined) return { subjects, name: printable(service), place: name };
   const isNamedByFinding = about === '' || (node === '' && !about.startsWith('check/')) || about.startsWith('path/');
   return { subjects, ...(isNamedByFinding ? { name, place: '' } : labelOf(subjects, [finding], () => name)) };
 }
@@ -113,7 +116,8 @@ function spansOf(entry: ReportEntry, { name }: ChainLink, isCriticalCause: boole
   return phases.map(({ fromMs, untilMs, finding }, i) => {
     const { severity } = finding;
     const isLast = i === phases.length - 1;
-    const names = [name, `${name} on ${entry.finding.name}`];
+    const placed = `${name} on ${entry.finding.name}`;
+    const names = [name, placed, `the site ${placed}`];
     const tense = isLast && entry.end === null ? 'present' : 'past';
     return {
       start: new Date(fromMs).toISOString(),

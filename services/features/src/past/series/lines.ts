@@ -1,5 +1,5 @@
 /** Combines series into the lines of a chart. A machine does so for its own series, and the asker for the machines' lines. */
-import { groupBy, type SeriesMetricInfo } from '@starling/contract';
+import { encodeLineName, groupBy, type SeriesMetricInfo } from '@starling/contract';
 import { encodeUtf8, truncateText } from '@starling/gossip/format';
 import { type Labels, valueOfLabel } from './label-filter.js';
 import { describeMetric } from './metric-traits.js';
@@ -13,8 +13,7 @@ export function hashOfName(name: string): number {
 /** Returns the name of the line to which a series belongs. A long name ends in its hash, so that it stays distinct. */
 export function lineNameOf(labels: Labels, grouping: Grouping): string {
   if (grouping.type === 'none') return '';
-  const pairs = (): string[] => Object.entries(labels).map(([label, value]) => `${label}=${value}`);
-  const name = grouping.type === 'label' ? valueOfLabel(labels, grouping.label) : pairs().sort().join(', ');
+  const name = grouping.type === 'label' ? valueOfLabel(labels, grouping.label) : encodeLineName(labels);
   if (encodeUtf8(name).length <= questionLimits.lineNameBytes) return name;
   return `${truncateText(name, questionLimits.lineNameBytes - 9)}~${hashOfName(name).toString(16)}`;
 }

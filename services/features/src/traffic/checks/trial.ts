@@ -49,6 +49,7 @@ export function trialHandler(
     return {
       asOf: network.asOf(),
       hasPassed,
+      status: result.status,
       reason: hasPassed ? null : printable(describeVote(check, result)),
       durationSeconds: result.durationMs / 1_000,
     };
