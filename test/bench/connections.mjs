@@ -28,6 +28,7 @@ export async function measure({ quick }) {
       value: Math.max(...readings.slice(-half)) / Math.max(...readings.slice(0, -half)),
       unit: 'x',
       atMost: 1.1,
+      isRequired: !quick,
       from: `${readings.map(Math.round).join(', ')} MiB`,
     },
   ];

@@ -8,6 +8,7 @@
  * @property {number} atMost The goal.
  * @property {string} [from] What the figure was computed from.
  * @property {number} [baseline] The value of the last release in the same run.
+ * @property {boolean} [isRequired] Whether a missed goal fails the run, whatever the last release did.
  * @property {boolean} [isSideBySide] Whether the last release ran at the same time.
  */
 
@@ -22,7 +23,8 @@ const negligibleShareOfGoal = 0.1;
  * @param {Figure} figure
  * @returns {boolean}
  */
-export function isRegression({ value, baseline, atMost, isSideBySide }) {
+export function isRegression({ value, baseline, atMost, isSideBySide, isRequired }) {
+  if (isRequired) return !(value <= atMost);
   if (baseline === undefined) return false;
   if (isSideBySide) return !(value <= (1 + sideBySideShare) * baseline);
   const negligible = Number.isFinite(atMost) ? negligibleShareOfGoal * atMost : 0;

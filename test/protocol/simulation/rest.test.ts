@@ -62,6 +62,7 @@ describe('A resting network', () => {
     for (let seed = 1; seed <= repetitions(1); seed++) {
       const { world, nodes, changes, act, run } = restingNetwork(seed);
       const dead = choose(nodes);
+      world.transport.faults = { ...faultFreeLinks, loss: 0.05 };
       act(() => dead.forEach((node) => world.crash(node)));
       const failures = () => changes.filter(({ state }) => state === 'failed').map(({ origin }) => origin);
       run(limitMs);

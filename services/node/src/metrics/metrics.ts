@@ -99,7 +99,7 @@ function addGauges(registry: Registry, sources: MetricsSources): void {
   );
   gauge(
     'starling_sample_interval_seconds',
-    'Current interval between two samples; grows with the network, and is 15 while the node is idle and nobody reads the network',
+    'Current interval between two samples; grows with the network, and is 15 while the node is idle and nobody reads the network. A node that nobody reads may publish only one sample a minute',
     () => sources.sampleIntervalSeconds(),
   );
   gauge(

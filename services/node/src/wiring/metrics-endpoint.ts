@@ -119,7 +119,7 @@ export class MetricsEndpoint {
     );
   }
 
-  /** The counters are read at the time of the scrape, so that their rates are even at any scrape interval. */
+  /** The fast counters are read at the time of the scrape, so that their rates are even at any scrape interval. */
   #freshSelf(): NodeSummary {
     const self = this.#view.self();
     return { ...self, values: this.#started?.measuring.refresh(self.values) ?? self.values };

@@ -104,7 +104,8 @@ export class CollectorRunner {
     try {
       return (this.#collect('peek') as Collected).filter(isMeasurement);
     } catch {
-      return [];
+      // The last measurement may be below an earlier peek, and Prometheus would take that for a reset of the counter.
+      return this.measurements().map(({ metric }) => ({ metric, value: undefined }));
     }
   }
 

@@ -32,6 +32,13 @@ describe('CPU metrics', () => {
     expect(valuesOf(telemetry.read())['system.cpu.utilization']).toBeCloseTo(0.9);
   });
 
+  it('have no value for a scrape that cannot read them, because an older value would look like a reset', () => {
+    machine.write('proc/stat', 'cpu  100 0 0 100 0 0 0 0 0 0\n');
+    const telemetry = telemetryAt(machine.root);
+    machine.write('proc/stat', 'damaged\n');
+    expect(valuesOf(telemetry.peek())).toHaveProperty(['system.cpu.time{cpu.mode="user"}'], undefined);
+  });
+
   it('stay correct when one of the counters decreases', () => {
     machine.write('proc/stat', 'cpu  100 0 100 900 50 0 0 0 0 0\n');
     const telemetry = telemetryAt(machine.root);

@@ -73,9 +73,7 @@ export function openTelemetry(machine: Machine, options: TelemetryOptions = {}):
       return selectFast(fast.flatMap((runner) => runner.measurements()));
     },
     peek: () =>
-      fast
-        .flatMap((runner) => runner.peek())
-        .flatMap(({ metric, value }) => (typeof value === 'number' ? { metric, value } : [])),
+      fast.flatMap((runner) => runner.peek()).map(({ metric, value }) => ({ metric, value: value ?? undefined })),
     readSlow: async () => {
       const [user] = await Promise.all([
         readUserMetrics?.(closing.signal) ?? noUserMetrics,
