@@ -257,6 +257,8 @@ export const stages = [
         files: [
           'test/fleet/week/',
           'test/fleet/search/seeds.long.test.ts',
+          'test/fleet/search/presentations.long.test.ts',
+          'test/protocol/simulation/constant-cost.test.ts',
           'test/fleet/many-workloads.long.test.ts',
           'test/fleet/exceptions.long.test.ts',
           'test/fleet/returns.long.test.ts',
