@@ -142,6 +142,8 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
     const problems = [...this.#open.values()];
     const vanished = problems.filter((problem) => !firing.has(problem));
     if (vanished.length > 0) this.#onVanished(vanished, firing, observation, nodeOf);
+    for (const problem of problems)
+      if (holds(latenessExplainsNothing, problem, this.#exceptions)) this.#dissolve(problem, problems);
     this.#groupUnderCauses(problems);
     return problems;
   }
@@ -359,8 +361,6 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
       return cause === undefined || isGuessDuringRecovery(problem, cause) ? undefined : cause;
     };
     const formerRoots = new Set<Tracked>();
-    for (const problem of problems)
-      if (holds(latenessExplainsNothing, problem, this.#exceptions)) this.#dissolve(problem, problems);
     for (const problem of problems) {
       if (problem.cause === null || problem.state === 'ended') continue;
       const root = rootOf(problem);
