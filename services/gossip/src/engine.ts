@@ -253,6 +253,8 @@ class GossipEngine implements Engine {
         return this.#watchedNodes.watchNetwork();
       case 'network-scraped':
         return this.#publisher.onScraped();
+      case 'sample-wanted':
+        return this.#publisher.measureIfStale();
       case 'question-submitted':
         return this.#questions.own.submit(input);
       case 'answer-submitted':

@@ -93,6 +93,8 @@ export type Input =
   | { readonly type: 'network-watched' }
   /** Prometheus reads the values of other nodes, so this node wants every sample that they measure (PROTOCOL 8.18). */
   | { readonly type: 'network-scraped' }
+  /** Makes an idle node publish a fresh sample. Only programs for releases up to 0.7.0 give this input. */
+  | { readonly type: 'sample-wanted' }
   /** The application asks other members. Events with the same ticket bring their answers, and the end (PROTOCOL 7.10). */
   | {
       readonly type: 'question-submitted';

@@ -199,7 +199,7 @@ export class Publisher {
     this.#context.rest.interrupt(this.#scrapedAtMs, limits.scrapeMemoryMs);
     if (!isFirst || !this.#context.isSmallEnoughForRest) return;
     this.#pending.set(kinds.capabilities, this.#capabilities());
-    this.#measureIfStale();
+    this.measureIfStale();
   }
 
   #capabilities(): Uint8Array {
@@ -353,7 +353,7 @@ export class Publisher {
   }
 
   /** Asks for a measurement if this node is idle, and would have published one by now if it were awake. */
-  #measureIfStale(): void {
+  measureIfStale(): void {
     const { isIdle, nowMs, sampleIntervalMs } = this.#context;
     if (!isIdle || nowMs < this.#sampledAtMs + sampleIntervalMs) return;
     this.#isAnswerDue ||= !this.#context.isLive;
