@@ -69,7 +69,7 @@ it('the checks outlast their operator key, which can set nothing new, and each l
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Resolved: the policy no longer depends/)]);
 });
 
-it('the policy of a removed operator key cannot hide the warning about that key', async () => {
+it('the policy of a removed operator key hides neither the warning about that key nor an outage', async () => {
   const fleet = await startFleet(2);
   const policy = {
     mutes: { hidden: { rule: 'policy-lapsed' } },
@@ -84,6 +84,9 @@ it('the policy of a removed operator key cannot hide the warning about that key'
   await restartInTurn(fleet);
   await fleet.run('200s');
   expect(fleet.takeTexts()).toEqual([expect.stringContaining('the policy is signed by a removed operator key')]);
+  fleet.machine('host-1').service('nginx').kill();
+  await fleet.run('150s');
+  expect(fleet.takeTexts().join()).toContain('nginx');
 });
 
 it('an edit that is lost in a partition is named once, and edits that a node has only missed are not', async () => {

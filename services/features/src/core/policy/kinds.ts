@@ -12,7 +12,7 @@ export const policyKinds: FindingKinds = {
     class: 'monitoring',
     phrases: ['is signed by a removed key', 'are signed by removed keys'],
     meaning:
-      'The operator key that signed the policy was removed, as with a new authority. Nodes that have the policy keep applying it, but pass it to no other node.',
+      'The operator key that signed the policy was removed, as with a new authority. Nodes that have the policy keep applying its rules and checks, but pass it to no other node. Its sections `mutes`, `windows`, `routes` and `missing` have ended.',
     advice:
       'Save the text with `starling policy`, read it, and sign it with `starling apply`. If the key was stolen, apply your own copy instead.',
   },

@@ -102,7 +102,7 @@ function wordingOf(loss: Loss, machines: string): Pick<FindingDraft, 'cause' | '
     };
   }
   if (isLapsedPolicy(loss)) {
-    const detail = `it stays in force on ${machines}, but no new machine gets it`;
+    const detail = `its mutes, windows and routes have ended, and its rules and checks stay only on ${machines}`;
     return {
       cause: 'policy-lapsed',
       text: `The policy is signed by a removed operator key: ${detail}`,
@@ -110,7 +110,7 @@ function wordingOf(loss: Loss, machines: string): Pick<FindingDraft, 'cause' | '
         subject: 'the policy',
         ...inState('signed by a removed operator key'),
         detail,
-        remark: 'apply the policy again with a present key',
+        remark: 'apply your own copy with a present key',
         end: 'no longer depends on a removed operator key',
       },
     };

@@ -7,8 +7,9 @@
  * publishes which version it has applied, and any error. `starling apply` uses this to report "applied by 48 of 50; too
  * old: a, b".
  *
- * A policy whose operator key was removed stays in force on the nodes that have stored it, until a present key signs any
- * policy. The removed key can set nothing new. Such a lapse is a finding, and so is an edit that was lost (losses.ts).
+ * If its operator key is removed, the rules and checks of a policy stay in force on the nodes that have stored them, until
+ * a present key signs any policy. The removed key can set nothing new.
+ * Such a lapse is a finding, and so is an edit that was lost (losses.ts).
  *
  * Other features read the policy through `context.policy()`. This feature starts first, so that the saved policy is in
  * force before any rule is evaluated.
@@ -91,7 +92,12 @@ export const policyFeature: Feature<typeof settings> = {
       if (entry === undefined) return applying;
       const text = unpackPolicy(entry.value);
       const reason = 'the signed policy is damaged, or has the format of a later release';
-      const received = own.receive('signed', text === null ? { ok: false, reason } : { ok: true, value: text });
+      const isLapsed = policyEntryIn(source.entries()) === undefined;
+      const received = own.receive(
+        'signed',
+        text === null ? { ok: false, reason } : { ok: true, value: text },
+        isLapsed,
+      );
       return (applying = received.then(async () => {
         const { losses, mended } = await lostEditsOf(source.kept(), entry);
         if (entry === signedPolicyOf(source)) {

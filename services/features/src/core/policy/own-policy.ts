@@ -7,7 +7,7 @@ import type { Result } from '@starling/gossip/format';
 import type { FeatureContext } from '../feature.js';
 import { zoneRulesDigestOf } from '../../platform/time-zones.js';
 import { policyVersionOf } from './packing.js';
-import { hasContent, type Policy, type PolicyInForce, readPolicy, ruleSetFor } from './policy.js';
+import { hasContent, type Policy, type PolicyInForce, policySections, readPolicy, ruleSetFor } from './policy.js';
 import { type Loss, type PolicyStatus, policyStatusKind } from './record.js';
 
 type Source = PolicyInForce['source'];
@@ -21,6 +21,14 @@ interface Received {
 }
 
 const nothingReceived: Received = { version: '', policy: null, error: '' };
+
+/** A removed operator key may have been stolen, so the sections of its policy that hold messages back end with the key. */
+const lapsedSections: Partial<Policy> = {
+  missing: policySections.missing.empty,
+  mutes: policySections.mutes.empty,
+  routes: policySections.routes.empty,
+  windows: policySections.windows.empty,
+};
 
 export class OwnPolicy {
   readonly #context: Pick<FeatureContext, 'self' | 'publish' | 'log' | 'clock'>;
@@ -73,8 +81,8 @@ export class OwnPolicy {
   }
 
   /** Takes a new policy text, or the error from reading it. Texts are applied in the order of the calls. */
-  receive(source: Source, content: Result<string>): Promise<void> {
-    const applied = this.#reading.then(() => this.#apply(source, content));
+  receive(source: Source, content: Result<string>, isLapsed = false): Promise<void> {
+    const applied = this.#reading.then(() => this.#apply(source, content, isLapsed));
     this.#reading = applied.catch(() => undefined);
     return applied;
   }
@@ -96,7 +104,7 @@ export class OwnPolicy {
     return { zoneRules: { fromMs, digests: zones.map((zone) => zoneRulesDigestOf(zone, fromMs)) } };
   }
 
-  async #apply(source: Source, content: Result<string>): Promise<void> {
+  async #apply(source: Source, content: Result<string>, isLapsed: boolean): Promise<void> {
     const read = content.ok ? await readPolicy(content.value) : content;
     const error = read.ok ? read.value.errors.join('; ') : read.reason;
     const previous = this.#received[source].policy;
@@ -106,7 +114,7 @@ export class OwnPolicy {
     const isUsable = read.ok && (error === '' || source === 'signed' || previous === null);
     this.#received[source] = {
       version: policyVersionOf(content.ok ? content.value : content.reason),
-      policy: isUsable ? read.value : previous,
+      policy: isUsable ? { ...read.value, ...(isLapsed && lapsedSections) } : previous,
       error,
     };
     this.#publishStatus(source);
