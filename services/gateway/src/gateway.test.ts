@@ -201,7 +201,9 @@ describe('requests', () => {
   it('stay health checks, which cause no live samples', async () => {
     await rig.request(paths.peers);
     await rig.request(paths.nodes, { headers: { 'starling-health-check': 'true' } });
-    expect(rig.node.healthCheckPaths.filter((path) => path !== paths.self)).toEqual([paths.nodes]);
+    expect(rig.node.healthCheckPaths.filter((path) => path !== paths.self && path !== paths.revocations)).toEqual([
+      paths.nodes,
+    ]);
   });
 
   it('are forwarded to another node if they name it', async () => {

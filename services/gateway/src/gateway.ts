@@ -29,6 +29,7 @@ import { placeOf } from './place.js';
 import { addPolicyEdits } from './policy-edits.js';
 import { addProxy, querystring } from './proxy.js';
 import { type Relay, relayPair, type RelayPair } from './relay.js';
+import { followRevocations } from './revocations.js';
 import type { GatewaySettings } from './settings.js';
 import type { TargetSettings } from './target-list.js';
 import type { Target } from './target.js';
@@ -217,7 +218,9 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   });
   await addPage(app, options.pageDir);
   void failover.check();
+  const stopRevocations = followRevocations(targets);
   const close = async () => {
+    stopRevocations();
     failover.stop();
     comparison.stop();
     for (const relay of [defaultRelays, ...relays.values()].flat())

@@ -12,9 +12,9 @@ import {
   soleUri,
   type UpstreamStatus,
 } from '@starling/contract';
-import { parseSpiffeId } from '@starling/gossip/format';
+import { decodeCertificate, parseSpiffeId } from '@starling/gossip/format';
 import { WebSocket } from 'ws';
-import type { Certificates } from '@starling/runtime/certificates';
+import { type Certificates, keyIdOf } from '@starling/runtime/certificates';
 import { gatewayLimits } from './gateway-limits.js';
 import { acceptsConnections, waitWhileMachineRuns } from './patience.js';
 import type { TargetSettings } from './target-list.js';
@@ -35,6 +35,7 @@ export class Target {
   readonly url: URL;
   readonly #cluster: string;
   readonly #lookup: LookupFunction | undefined;
+  readonly #revokedKeys: () => readonly string[];
   #requestAgent: https.Agent;
   #streamAgent: https.Agent;
   #upstream: UpstreamStatus = { state: 'connecting', since: new Date().toISOString(), detail: null };
@@ -44,7 +45,14 @@ export class Target {
   /** Whether its view was still incomplete at the last `check`. */
   isCatchingUp = false;
 
-  constructor({ name, url }: TargetSettings, cluster: string, certificates: Certificates, lookup?: LookupFunction) {
+  constructor(
+    { name, url }: TargetSettings,
+    cluster: string,
+    certificates: Certificates,
+    lookup?: LookupFunction,
+    revokedKeys = (): readonly string[] => [],
+  ) {
+    this.#revokedKeys = revokedKeys;
     this.#lookup = lookup;
     this.name = name;
     this.url = url;
@@ -209,7 +217,7 @@ export class Target {
       lookup: this.#lookup,
       minVersion: 'TLSv1.3',
       checkServerIdentity: (_host: string, certificate: PeerCertificate) =>
-        nodeIdentityError(certificate, this.#cluster),
+        nodeIdentityError(certificate, this.#cluster) ?? revocationError(certificate, this.#revokedKeys()),
     };
     return [
       new https.Agent({ ...options, keepAlive: true, maxSockets: gatewayLimits.maxTargetSockets, scheduling: 'lifo' }),
@@ -224,6 +232,13 @@ function nodeIdentityError({ subjectaltname }: PeerCertificate, cluster: string)
   return id?.cluster === cluster && id.form !== 'gateway'
     ? undefined
     : Object.assign(new Error(`not the certificate of a node of ${cluster}`), { code: 'NOT_A_NODE' });
+}
+
+function revocationError({ raw }: PeerCertificate, revokedKeys: readonly string[]): Error | undefined {
+  if (revokedKeys.length === 0) return undefined;
+  const decoded = decodeCertificate(raw);
+  if (decoded !== null && !revokedKeys.includes(keyIdOf(decoded))) return undefined;
+  return Object.assign(new Error('the certificate is rejected'), { code: decoded === null ? 'NOT_A_NODE' : 'REVOKED' });
 }
 
 function isConnectionReset({ code }: NodeJS.ErrnoException): boolean {
@@ -244,6 +259,7 @@ const reasons: Readonly<Record<string, string>> = {
   ETIMEDOUT: 'it does not answer.',
   NOT_A_NODE:
     'the server at its address has a certificate that does not belong to a node of this cluster. Correct the address of the target.',
+  REVOKED: 'an operator has revoked its key. Remove it from the targets.',
   CERT_HAS_EXPIRED: 'its certificate has expired. Renew it.',
   CERT_NOT_YET_VALID: 'its certificate is not valid yet. Check the clocks.',
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: 'its certificate was not issued under a root that this gateway trusts.',

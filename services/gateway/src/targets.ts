@@ -24,12 +24,14 @@ export class Targets {
   readonly #configured: readonly Target[];
   #additional: readonly Target[] = [];
   #certificates: Certificates;
+  #revokedKeys: readonly string[] = [];
 
   constructor({ configured: [first, ...others], cluster, certificates, lookup }: TargetsOptions) {
     this.#lookup = lookup;
     this.#cluster = cluster;
     this.#certificates = certificates;
-    this.designated = this.#create(first);
+    // The designated node is the source of the revocations, and itself reports that it is revoked.
+    this.designated = new Target(first, cluster, certificates, lookup);
     this.#configured = [this.designated, ...others.map((settings) => this.#create(settings))];
   }
 
@@ -76,11 +78,18 @@ export class Targets {
     for (const target of this.all) target.renew(certificates);
   }
 
+  /** Each other target must show its certificate again after a change of the revoked keys. */
+  setRevokedKeys(keyIds: readonly string[]): void {
+    if (keyIds.join() === this.#revokedKeys.join()) return;
+    this.#revokedKeys = keyIds;
+    for (const target of this.all) if (target !== this.designated) target.renew(this.#certificates);
+  }
+
   close(): void {
     for (const target of this.all) target.close();
   }
 
   #create(settings: TargetSettings): Target {
-    return new Target(settings, this.#cluster, this.#certificates, this.#lookup);
+    return new Target(settings, this.#cluster, this.#certificates, this.#lookup, () => this.#revokedKeys);
   }
 }

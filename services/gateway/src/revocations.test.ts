@@ -1,0 +1,35 @@
+import { X509Certificate } from 'node:crypto';
+import { decodeCertificate } from '@starling/gossip/format';
+import { keyIdOf } from '@starling/runtime/certificates';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { id, useGatewayRig } from '../../../test/support/gateway-rig.js';
+import { followRevocations } from './revocations.js';
+import { Targets } from './targets.js';
+
+const rig = useGatewayRig();
+
+it('a target that the designated node has revoked is rejected, although a connection to it was open', async () => {
+  const leaf = await rig.authority.issue(['spiffe://starling/leaf/stolen']);
+  const configured = [
+    { name: 'here', url: rig.node.url },
+    { name: 'there', url: rig.other.url },
+    { name: 'stolen', url: (await rig.addNode(leaf)).url },
+  ] as const;
+  const targets = new Targets({ configured, cluster: 'starling', certificates: rig.certificates() });
+  onTestFinished(() => targets.close());
+  const checkAll = () => Promise.all(targets.all.map((target) => target.check()));
+  expect(await checkAll()).toEqual([true, true, true]);
+
+  const key = keyIdOf(decodeCertificate(new X509Certificate(leaf.cert).raw)!);
+  const time = new Date().toISOString();
+  vi.spyOn(targets.designated, 'read').mockResolvedValue({
+    asOf: { node: id, name: 'here', time },
+    revocations: [{ name: 'stolen', node: null, key, revokedAt: time }],
+    entries: '',
+    appliedBy: 2,
+    pending: [],
+  });
+  onTestFinished(followRevocations(targets));
+  await expect.poll(checkAll).toEqual([true, true, false]);
+  expect(targets.get('stolen').upstream.detail).toContain('an operator has revoked its key');
+});
