@@ -120,7 +120,10 @@ it('all hosts keep the old root while one of them has no new certificate', async
   const join: HostAccess['join'] = (name, text) =>
     name === 'web-2' ? Promise.reject(new CommandError('The disk is full.')) : access.join(name, text);
   const { problems } = await replaceOnHosts(folder, hostsOverSsh(), { ...access, join });
-  expect(problems).toEqual([{ name: 'web-2', reason: 'The disk is full.' }]);
+  expect(problems).toEqual([
+    { name: 'web-2', reason: 'The disk is full.' },
+    { name: 'web-1', reason: expect.stringContaining('still trusts the old root') },
+  ]);
   expect(rootsOf('web-1').some((root) => leafOf('web-2').checkIssued(root))).toBe(true);
 });
 

@@ -119,7 +119,11 @@ export async function replaceOnHosts(
   for (const host of reached)
     if ((await attempt(host.name, inviteAgain(folder, host, access))) !== null) result.replaced.push(host.name);
   // A host that still has its old certificate keeps its peers as long as they trust the old root.
-  if (result.replaced.length < reached.length) return result;
+  if (result.replaced.length < reached.length) {
+    const reason = 'It still trusts the old root too, because another host has no new certificate.';
+    result.problems.push(...result.replaced.map((name) => ({ name, reason })));
+    return result;
+  }
 
   const policyEntry = reached.length === hosts.length ? await signPolicyOfHosts(folder, reached) : null;
   result.isPolicyCarried = policyEntry !== null;
