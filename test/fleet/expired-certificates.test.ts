@@ -45,6 +45,9 @@ story(
     fleet.answering('host-1').node.restart();
     await fleet.run('3m');
     expect(fleet.takeTexts()).toEqual([]);
+    expect(fleet.machine('host-2').node.log.join()).toMatch(
+      /^(?!.*Cut off).*other node, because its certificate has expired/s,
+    );
     fleet.answering('host-1').service('nginx').stop();
     await expectMessages([/shop is down/]);
     fleet.answering('host-1').service('nginx').start();

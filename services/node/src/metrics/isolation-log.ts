@@ -9,11 +9,18 @@ export class IsolationLog {
   readonly #log: Log;
   readonly #cutOffSince: () => string | null;
   readonly #waitingSince: () => string | null;
+  readonly #isExpired: () => boolean;
   #lastFailure: { readonly address: string; readonly reason: string } | null = null;
   #warnedAtMs = Number.NEGATIVE_INFINITY;
 
   /** `cutOffSince` returns null while this node is not cut off, and `waitingSince` while it is not waiting. */
-  constructor(log: Log, cutOffSince: () => string | null, waitingSince: () => string | null = () => null) {
+  constructor(
+    log: Log,
+    cutOffSince: () => string | null,
+    waitingSince: () => string | null = () => null,
+    isExpired = (): boolean => false,
+  ) {
+    this.#isExpired = isExpired;
     this.#waitingSince = waitingSince;
     this.#log = log;
     this.#cutOffSince = cutOffSince;
@@ -30,6 +37,11 @@ export class IsolationLog {
     const since = cutOffSince ?? this.#waitingSince();
     if (since === null) return;
     this.#warnedAtMs = monotonicMs;
+    if (this.#isExpired())
+      return this.#log.warn(
+        { since },
+        'This node has no connection to any other node, because its certificate has expired',
+      );
     this.#log.warn(
       { since, ...this.#lastFailure },
       cutOffSince === null

@@ -104,6 +104,7 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
     log,
     () => view.asOf().cutOffSince ?? null,
     () => view.asOf().waitingSince ?? null,
+    () => view.node(view.asOf().node)?.certificateExpiredAt !== undefined,
   );
   const discovery = openDiscovery(options.seeds, {
     memory: new AddressMemory({ file: base.storage(seedAddressesFile) }),
