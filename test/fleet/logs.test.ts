@@ -1,8 +1,11 @@
 /** Faults of WordPress behind a Unix socket, with the lines that the real programs have logged about them. */
 import { expect, it } from 'vitest';
 import { realLines } from '../../services/features/src/traffic/examination/real-lines.fixture.js';
+import { systemError } from './rig/file-tree.js';
 import { Fleet } from './rig/fleet.js';
 import { nginx } from './rig/layouts.js';
+
+const errorLog = '/var/log/nginx/error.log';
 
 it('a broken plugin leads to PHP, although only the log of nginx has its error', async () => {
   const php = { name: 'php8.2-fpm', uid: 33, socket: '/run/php/php8.2-fpm.sock' };
@@ -45,4 +48,28 @@ it('a database at its limit of connections is the first lead, although it logs t
   await fleet.run('3m');
   expect(fleet.sentences()).toContainEqual(expect.stringMatching(/mariadb logs new errors.*Too many connections/));
   expect(fleet.takeTexts(), fleet.describe()).toEqual([]);
+});
+
+it('an error log that a restart of the node closes is one warning', async () => {
+  const fleet = await Fleet.start({
+    warmUp: '1s',
+    settings: { STARLING_LOGS: 'true' },
+    machines: [{ name: 'web-1', isSender: true, services: [nginx] }],
+    policy: { checks: { blog: 'http://web-1/' } },
+  });
+  const { files, node } = fleet.machine('web-1');
+  files.write(errorLog, '');
+  const stat = files.stat.bind(files);
+  files.stat = (path) => ({ ...stat(path), uid: 0 });
+  await fleet.run('4m');
+  fleet.takeTexts();
+  // The status of a closed file can still be read.
+  const read = files.read.bind(files);
+  files.read = (path) => {
+    if (path === errorLog) throw systemError('EACCES');
+    return read(path);
+  };
+  node.restart();
+  await fleet.run('10m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Warning: .*blind spot.*error.log is closed/s)]);
 });

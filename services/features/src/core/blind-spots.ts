@@ -85,6 +85,7 @@ class BlindSpots {
   /** The losses that no feature confirms at present. */
   readonly #unconfirmed = new Map<string, object>();
   #surroundings: Surroundings | undefined;
+  #saved: SightMemory | null = null;
 
   constructor(publish: Owner['publish']) {
     this.#publish = publish;
@@ -97,6 +98,7 @@ class BlindSpots {
   /** Other features may have noted blind spots before this call. */
   start(surroundings: Surroundings, saved: SightMemory | null): void {
     this.#surroundings = surroundings;
+    this.#saved = saved;
     for (const what of saved?.watched ?? []) this.#watched.add(what);
     for (const spot of saved?.spots ?? []) {
       this.#earlierStartsMs.set(spot.what, spot.sinceMs);
@@ -109,6 +111,11 @@ class BlindSpots {
     // A blind spot that appears later is a new one.
     if (this.#earlierStartsMs.size > 0)
       surroundings.scheduler.after(unconfirmedMs, () => this.#earlierStartsMs.clear());
+  }
+
+  wasReadBeforeRestart(what: string): boolean {
+    const spot = this.#saved?.spots.find((earlier) => earlier.what === what);
+    return this.#saved?.watched.includes(what) === true && (spot === undefined || spot.reasonName === 'unreadable');
   }
 
   set(what: string, reason: string, reasonName: GapReasonName, isLoss = false): void {
@@ -216,6 +223,11 @@ export function noteBlindSpot(
 ): void {
   if (reason === null) spotsOf(owner).withdraw(what);
   else spotsOf(owner).set(what, reason, reasonName);
+}
+
+/** Returns true if the previous run of this node has read the whole source, or has lost the source after reading it. */
+export function wasReadBeforeRestart(owner: Owner, what: string): boolean {
+  return spotsOf(owner).wasReadBeforeRestart(what);
 }
 
 /** Notes that a full record leaves out faults, which sends a warning if it lasts. `noteBlindSpot` with null ends the gap. */

@@ -29,15 +29,18 @@ const accessLog = /access[^/]*$/;
 const facilityLog =
   /^\/var\/log\/(?:auth|authpriv|cron|daemon|ftp|kern|lpr|mail|news|syslog|user|local\d)\.(?:log|err)$/;
 
+/** Returns the paths behind the low descriptors of each process, from its standard output on. */
+function openPathsOf(machine: Machine, processes: readonly string[]): string[][] {
+  return processes
+    .slice(0, maxProcesses)
+    .map((id) => Array.from({ length: maxDescriptor }, (_, i) => machine.readLink(`/proc/${id}/fd/${i + 1}`)));
+}
+
 /** Returns the standard output, the standard error and the open log files of some processes. */
 export function openLogsOf(machine: Machine, processes: readonly string[]): string[] {
-  const paths = processes
-    .slice(0, maxProcesses)
-    .flatMap((id) =>
-      Array.from({ length: maxDescriptor }, (_, i) => machine.readLink(`/proc/${id}/fd/${i + 1}`)).filter((path, i) =>
-        i < 2 ? /^\/(?!dev\/|proc\/).*(?<! \(deleted\))$/.test(path) : logPath.test(path),
-      ),
-    );
+  const paths = openPathsOf(machine, processes).flatMap((ofProcess) =>
+    ofProcess.filter((path, i) => (i < 2 ? /^\/(?!dev\/|proc\/).*(?<! \(deleted\))$/.test(path) : logPath.test(path))),
+  );
   return [...new Set(paths)].filter((path) => !accessLog.test(path)).slice(0, maxFiles);
 }
 
@@ -126,6 +129,15 @@ export class LogFile {
       ...this.#marks.filter(({ atMs }) => nowMs - atMs <= logMemoryMs),
       { atMs: nowMs, size: status.size },
     ];
+  }
+
+  /**
+   * Makes the absence of the file an obstacle if a process still writes to the deleted file. Any other absent file is no
+   * loss, because a service may create its log only with its next error.
+   */
+  checkDeletion(processes: readonly string[]): void {
+    if (openPathsOf(this.#machine, processes).flat().includes(`${this.path} (deleted)`))
+      this.#obstacle = unknown(`${withoutAddresses(basename(this.path))} was deleted; restart its service`);
   }
 
   /** The file is opened only when the text of the excerpt is read. */

@@ -102,6 +102,11 @@ export class LogJudge {
     );
   }
 
+  /** Treats each present log as a log that this node could read earlier. */
+  assumeAllOpened(): void {
+    for (const log of this.#logs.values()) this.#opened.add(log);
+  }
+
   /** Notes how long the log files of a unit are now. No content is read. */
   async mark(unit: string, group: string | undefined, nowMs: number): Promise<void> {
     const log = this.#logs.get(unit) ?? this.#open(unit);

@@ -99,6 +99,17 @@ describe('the files of a service', () => {
     expect(service.judge.newObstacle).toBe('main.log is closed; let the group adm read it');
   });
 
+  it('a deleted file is a loss for as long as the service writes to it', async () => {
+    const service = await noisyService(own, { descriptor: 5 });
+    service.host.openFile = () => Promise.reject(systemError('ENOENT'));
+    service.host.links.set('/proc/77/fd/5', `${own} (deleted)`);
+    for (let minute = 0; minute < 25; minute++) await service.logMinute('');
+    expect(service.judge.newObstacle).toBe('main.log was deleted; restart its service');
+    service.host.links.delete('/proc/77/fd/5');
+    await service.logMinute('');
+    expect(service.judge.obstacle).toBeNull();
+  });
+
   it('a node with an address of its own reads the log of the program that listens at that address', async () => {
     const host = new MemoryHost();
     host.system = { ...host.system, ownAddress: '127.0.0.2' };

@@ -54,10 +54,14 @@ export class ServiceLog implements Log {
     if (this.#unit === '' && this.#files.length === 0 && ownAddress !== undefined)
       this.#follow(openLogsOf(machine, await processesAt(machine, ownAddress)));
     const dropped = formerFiles.filter((file) => !this.#files.includes(file));
-    for (const file of [...this.#files, ...dropped]) await file.mark(nowMs);
+    for (const file of [...this.#files, ...dropped]) {
+      await file.mark(nowMs);
+      if (file.isGone && group !== undefined) file.checkDeletion(processesIn(machine, group));
+    }
     // The search misses a file whose folder or owner has changed. A closed file stays, so that its loss is reported.
     const closed = dropped.find(({ obstacle }) => obstacle !== undefined);
-    if (closed !== undefined && this.#files.length === 0) this.#files = [closed];
+    const hasSuccessor = this.#files.some((file) => !formerFiles.includes(file));
+    if (closed !== undefined && !hasSuccessor) this.#files = [...this.#files, closed];
     if (this.#files.some(({ isGone }) => isGone)) this.searchAgain();
   }
 
