@@ -6,10 +6,10 @@ import { type Counts, noCounts, stepMs } from './counts.js';
 function learnedSite(usual: Partial<Counts> = {}, criticalShare = 0.5) {
   let judge = new CounterJudge();
   let nowMs = 1_800_000_000_000;
-  const run = (steps: number, counts: Partial<Counts> = {}, isProbeFailing = false): CounterJudge => {
+  const run = (steps: number, counts: Partial<Counts> = {}, isProbeFailing = false, isClosed = false): CounterJudge => {
     for (let step = 0; step < steps; step++) {
       const all = { ...noCounts(), requests: 90, failed: Number(step % 5 === 4), ...usual, ...counts };
-      judge.step({ counts: all, seconds: 30, nowMs: (nowMs += stepMs), isProbeFailing, criticalShare });
+      judge.step({ counts: all, seconds: 30, nowMs: (nowMs += stepMs), isProbeFailing, isClosed, criticalShare });
     }
     return judge;
   };
@@ -144,6 +144,13 @@ it('a share that has lasted for a day becomes the usual share, which is no recov
   expect(run(2_880, { failed: 9 }).alarm).not.toBeNull();
   expect(run(20, { failed: 9 }).alarm).toBeNull();
   expect(state()).toBe('accepted');
+});
+
+it('a site that is closed for a weekend during an alarm keeps its usual share', () => {
+  const { run } = learnedSite();
+  expect(run(10, { failed: 16 }).alarm).not.toBeNull();
+  expect(run(5_760, { failed: 90 }, false, true).alarm).toBeNull();
+  expect(run(10, { failed: 16 }).alarm).not.toBeNull();
 });
 
 it('few good answers, or many rejections, do not prove that visitors are served', () => {

@@ -180,14 +180,15 @@ export class CounterJudge {
     if (this.#isSelfTaught && this.#stepCount * stepMs < provisionalMs) this.#forgetEarlyFault(nowMs);
     this.#isCritical = this.alarm !== null && (this.#isCritical || (step.isClosed !== true && this.#isGrave(step)));
     if (hadAlarm && this.alarm === null) this.#end = { atMs: nowMs, isAccepted, harmUntilMs };
-    if (!isProbeFailing) this.#learnRates(step);
+    if (!isProbeFailing && step.isClosed !== true) this.#learnRates(step);
   }
 
   /** Returns true if the alarm of the sign has lasted for so long that its share has become the usual share. */
   #evaluateSign(sign: Sign, step: JudgedStep, hasProbeRecovered: boolean): boolean {
     const before = this.#evidence[sign];
     if (before.isOpen && step.nowMs - before.sinceMs >= acceptedAfterMs) {
-      this.#evidence[sign] = { ...noEvidence, usual: before.run };
+      // The failures of a closed site would hide every fault after the site has opened again.
+      this.#evidence[sign] = { ...noEvidence, usual: step.isClosed === true ? before.usual : before.run };
       this.#steady[sign] = new SteadyRate();
       return true;
     }
