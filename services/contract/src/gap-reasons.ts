@@ -94,7 +94,7 @@ const table = {
     text: 'it writes no access log into a plain file',
     // The examination takes a file without "access" in its name for an error log, whose lines it may quote.
     remedy:
-      "For nginx, add `access_log /var/log/nginx/SITE.access.log;` to the site. For Apache, add `CustomLog /var/log/apache2/SITE.access.log combined`. Such a log stores the visitors' addresses.",
+      "For nginx, add `access_log /var/log/nginx/SITE.access.log;` to the site, and to each location that has another log. For Apache, add `CustomLog /var/log/apache2/SITE.access.log combined`. Such a log stores the visitors' addresses.",
   },
   'log-format': {
     class: 'fault',

@@ -163,6 +163,15 @@ describe('the logs of a configuration', () => {
     });
   });
 
+  it.each([
+    ['access_log /srv/api.log;', true],
+    [`access_log /srv/api.log; access_log ${path};`, false],
+    ['access_log off;', false],
+  ])('of a location with "%s" leave a gap: %s', (directives, isGap) => {
+    const files = filesWith(`http { server { location / { location /api { ${directives} } } } }`);
+    expect('gap' in planOfNginx('/etc/server/main.conf', files)).toBe(isGap);
+  });
+
   it("of Apache are found in Debian's folder", () => {
     const files = filesWith(String.raw`LogFormat "%v:%p %h \"%r\" %>s" vhost_combined
       CustomLog ${'${APACHE_LOG_DIR}'}/other_vhosts_access.log vhost_combined

@@ -40,7 +40,24 @@ export function planOfNginx(mainFile: string, files: ConfigurationFiles): Source
     const isBuffered = logOptions.some((option) => option.startsWith('buffer='));
     return { names, log: path === undefined ? undefined : { path: posix.resolve(prefix, path), format, isBuffered } };
   });
-  return planOf(sites);
+  const plan = planOf(sites);
+  const counted = new Set(sites.map(({ log }) => log?.path));
+  const isCounted = (file: string): boolean =>
+    /^(?:off|\/dev\/null)$/.test(file) || counted.has(posix.resolve(prefix, file));
+  // The logs of a location replace the logs of its site. A location whose log is off is left out on purpose.
+  const hasUncountedLocation = blocksOf(http, 'server')
+    .flatMap(locationsIn)
+    .map((location) => argsOf(location, 'access_log'))
+    .some((logs) => logs.length > 0 && !logs.some(([file = '']) => isCounted(file)));
+  if (plan.type !== 'files' || !hasUncountedLocation) return plan;
+  return {
+    gap: { reason: 'no-access-log', text: 'a location with its own access_log lacks that of its site' },
+    ...plan,
+  };
+}
+
+function locationsIn(block: readonly Directive[]): (readonly Directive[])[] {
+  return blocksOf(block, 'location').flatMap((location) => [location, ...locationsIn(location)]);
 }
 
 export function planOfApache(mainFile: string, files: ConfigurationFiles): SourcePlan {
