@@ -177,6 +177,7 @@ export class NodeService extends Service {
     this.#running = null;
     this.transport = undefined;
     this.api = undefined;
+    this.#retire = undefined;
     this.metricsPort = undefined;
     this.machine.files.watchers.clear();
     this.machine.network.onChanged();

@@ -49,7 +49,7 @@ const poolTimeoutMs = 20_000;
 
 export class Traffic {
   readonly #fleet: Fleet;
-  readonly #counters = new Map<Machine, Record<string, number>>();
+  readonly #counters = new WeakMap<Machine, Record<string, number>>();
   #streams = new Map<string, Stream>();
   #orphans: { readonly stream: Stream; readonly listener: number | undefined; readonly sockets: TcpSocket[] }[] = [];
   #updatedAtMs = 0;
