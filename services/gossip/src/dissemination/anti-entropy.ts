@@ -4,7 +4,7 @@
  * joiners.
  */
 import { kinds } from '../format/bundle.js';
-import { compareBytes, toHex } from '../format/bytes.js';
+import { compareBytes, fromHex, toHex } from '../format/bytes.js';
 import { protocolCapabilities } from '../format/capabilities.js';
 import { prefixBytes } from '../format/codec.js';
 import type { BundleId, Digest, DigestEntry, DigestReply } from '../format/message.js';
@@ -257,7 +257,15 @@ export class AntiEntropy {
     this.#hasCompletedPass = true;
     // Outside the broadcast trees, each further pass would only fetch what has changed during the pass before it.
     if (catchUpPhase.isWithdrawn(nowMs) && this.#completedDownloads >= limits.catchUpPasses)
-      for (const other of peers.connected()) other.catchUp = null;
+      for (const other of peers.connected()) this.#dropPass(other);
+  }
+
+  /** The peers of the completed passes may not know a peer that has just joined, so this node asks for that one origin. */
+  #dropPass(peer: PeerConnection): void {
+    if (peer.catchUp === null) return;
+    peer.catchUp = null;
+    const prefix = peer.id === null ? undefined : fromHex(peer.id)?.subarray(0, prefixBytes);
+    if (prefix !== undefined && !this.#isAwaitingReply(peer)) this.#sendDigest(peer, prefix, prefix);
   }
 
   #advanceCatchUp(peer: PeerConnection, answeredTo: Uint8Array): void {

@@ -68,7 +68,9 @@ describe('the phase of catching up (PROTOCOL 9.8)', () => {
     answerInPart(rig, third);
     expect(phasesOf(rig)).toEqual([true]);
     answerAll(rig, third);
-    expect([phasesOf(rig), digestsTo(rig, fourth)]).toEqual([[true, false], []]);
+    expect(phasesOf(rig)).toEqual([true, false]);
+    // The last peer is asked for a single origin, which is its own.
+    expect(digestsTo(rig, fourth).map(({ from, to }) => String(from) === String(to))).toEqual([true]);
   });
 
   it('waits with the next digest until the answer is merged', () => {
