@@ -11,6 +11,7 @@ export const statesOwnBaseline = true;
 const sizes = [50, 200, 1_000];
 /** A node is live for a minute after its start, and its peers must then see that it has calmed down. */
 const settleMs = 90_000;
+const pruningMs = 15_000;
 const ipHeaderBytes = 28;
 
 export function measure({ quick, minutes, program, releasedProgram }) {
@@ -25,7 +26,10 @@ export function measure({ quick, minutes, program, releasedProgram }) {
           : [],
       );
     };
-    await sleep(quick ? 0 : settleMs);
+    // Duplicates from before the routes prune some branches. A played peer has no other source, and would ask for whole origins.
+    await sleep(quick ? 0 : pruningMs);
+    for (const { askFeeder } of networks) await askFeeder('relay');
+    await sleep(quick ? 0 : settleMs - pruningMs);
     const atRest = await observeAll('at rest');
     for (const { node, askFeeder } of networks) {
       await askFeeder('scrape');

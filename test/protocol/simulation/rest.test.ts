@@ -55,6 +55,17 @@ describe('A resting network', () => {
     expect(run(60_000).length / size).toBeCloseTo(6, 0);
   });
 
+  it('fails no member that stalls for three seconds during a roll call', () => {
+    const { world, nodes, changes, act, run } = restingNetwork();
+    const [dead, ...survivors] = nodes.toReversed() as [SimulatedNode, ...SimulatedNode[]];
+    act(() => world.crash(dead));
+    for (const [i, node] of survivors.entries())
+      world.schedule(world.nowMs + 1_000 * i, () => world.pause(node, 3_000));
+    run(60_000);
+    const failed = changes.filter(({ state }) => state === 'failed').map(({ origin }) => origin);
+    expect(failed).toEqual(survivors.map(() => dead.key.id));
+  });
+
   it.each([
     ['one node', 12_000, (nodes: SimulatedNode[]) => nodes.slice(-1)],
     ['a node and all its peers', 22_000, (nodes: SimulatedNode[]) => withPeers(nodes.at(-1)!)],
