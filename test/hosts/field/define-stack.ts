@@ -1,9 +1,9 @@
 /** Makes a stack from a table of cases, which the script of a rig stages by their names. */
 import { ShellRig } from './shell-rig.js';
-import type { Case, FaultGroup, Page, Stack } from './stack.js';
+import type { Case, Circumstance, FaultGroup, Page, Stack } from './stack.js';
 
 /** The patterns are regular expressions, in which `#` stands for the number of the site, and `##` for that number with two digits. */
-interface Row {
+export interface Row {
   /** The kind of site, as the rig's script names it. */
   readonly shape: string;
   readonly cause?: string;
@@ -12,6 +12,7 @@ interface Row {
   readonly change?: string;
   readonly line?: RegExp;
   readonly isLate?: true;
+  readonly circumstance?: Circumstance;
 }
 
 interface Definition extends Omit<Stack, 'groupsIn'> {
@@ -27,11 +28,12 @@ export function defineStack({ rig, site, frontPage, pagesOf, rows, ...stack }: D
   const patternAt = (source: string, number: number): RegExp =>
     new RegExp(source.replaceAll('##', String(number).padStart(2, '0')).replaceAll('#', String(number)));
   const cases = Object.entries(rows).map(
-    ([name, { shape, group, cause, symptom, change, line, isLate = false }]): Case => ({
+    ([name, { shape, group, cause, symptom, change, line, circumstance, isLate = false }]): Case => ({
       name,
       group,
       pages: pagesOf(shape),
-      isLate,
+      isLate: isLate || circumstance === 'restarted',
+      circumstance,
       expectationAt: (number) => ({
         site: patternAt(site, number),
         frontPage: patternAt(frontPage, number),

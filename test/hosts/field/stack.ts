@@ -10,6 +10,12 @@ export const faultGroups = ['total', 'partial', 'background', 'before-router'] a
 
 export type FaultGroup = (typeof faultGroups)[number];
 
+/**
+ * An `early` fault comes a minute after the installation. A fault that comes `twice` is repaired, and its return is judged.
+ * The others follow a restart of Starling, or the replacement of their site's stateless pods.
+ */
+export type Circumstance = 'early' | 'twice' | 'restarted' | 'replaced';
+
 /** A page that visitors request beside the front page. */
 export interface Page {
   /** The path is relative to the URL of the front page. */
@@ -33,6 +39,7 @@ export interface Case {
   readonly sparesVisitors?: boolean;
   /** True for a fault that may touch other sites. Such a fault is staged after the other cases have been judged. */
   readonly isLate?: boolean;
+  readonly circumstance?: Circumstance | undefined;
 }
 
 export interface Settings {

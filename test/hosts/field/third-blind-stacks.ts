@@ -4,6 +4,7 @@
  * https://github.com/danluu/post-mortems, whose original was not read.
  */
 import { defineStack, hostPackages } from './define-stack.js';
+import { recordsRows, talkRows } from './fourth-blind-cases.js';
 import { control, type Page } from './stack.js';
 
 const times = { learningMs: 330_000, observedMs: 300_000 };
@@ -91,6 +92,7 @@ export const records = defineStack({
     // The public Service targets a port name that the router lacks.
     // Report: https://github.com/goauthentik/helm/pull/104
     'public-port-mismatch': { shape, group: 'before-router', cause: String.raw`\btraefik/records-#\b` },
+    ...recordsRows,
   },
 });
 
@@ -154,5 +156,6 @@ export const talk = defineStack({
     // A firewall rule drops connections from outside to the published port.
     // Summary: Stack Overflow, August 2014
     'public-port-dropped': { shape, group: 'before-router', cause: String.raw`${inProject('proxy')}|\bport 80##\b` },
+    ...talkRows,
   },
 });

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { faresAsIntended, harmOf, type Visit } from './harm.js';
 import { judge, type Message, readStatements, type Statement } from './judge.js';
 import type { CaseResult, RunResult } from './score.js';
-import type { Address, Case, Page, Rig, Settings, Stack } from './stack.js';
+import type { Address, Case, Circumstance, Page, Rig, Settings, Stack } from './stack.js';
 
 /**
  * The nodes see this much healthy traffic before the first fault. The time is fixed, because a request for the learned
@@ -16,6 +16,11 @@ import type { Address, Case, Page, Rig, Settings, Stack } from './stack.js';
 const usualLearningMs = 200_000;
 /** An ordinary act is observed for this long after its end. */
 const afterOrdinaryActMs = 150_000;
+const earlyMs = 60_000;
+/** The lengths of the first occurrence of a fault that comes twice, and of the healthy time after its repair. */
+const repetition = { faultMs: 150_000, pauseMs: 120_000 } as const;
+/** A fault follows a restart or a replacement after this time. */
+const afterDisruptionMs = 30_000;
 const staggerMs = 2_000;
 /** Visits count from this time after the staging, because some faults need a moment to take effect. */
 const takingEffectMs = 15_000;
@@ -28,7 +33,6 @@ export class Trial {
   readonly #statements: Statement[] = [];
   readonly #visits: Visit[] = [];
   readonly #loads: number[] = [];
-  #healthyVisits: readonly Visit[] = [];
 
   constructor(rig: Rig, settings: Settings, { observedMs, learningMs = usualLearningMs }: Stack) {
     this.#rig = rig;
@@ -46,22 +50,30 @@ export class Trial {
     await this.#rig.watch(hasChecks ? Object.fromEntries(addresses.map(({ check }) => check)) : {});
     this.#note(`Healthy traffic for ${(this.#learningMs + healthyMs) / 1_000} s`);
     const watchedFromMs = Date.now();
-    await sleep(this.#learningMs + healthyMs);
-    this.#healthyVisits = this.#visits.filter(({ atMs }) => atMs >= watchedFromMs);
-    const whileHealthy = [...this.#statements];
-
-    const results: CaseResult[] = [];
-    for (const isLate of [false, true]) {
-      const round = cases.filter((trialCase) => (trialCase.isLate === true) === isLate);
+    const early = cases.filter(({ circumstance }) => circumstance === 'early');
+    const later = cases.filter((trialCase) => !early.includes(trialCase));
+    const playRound = async (round: readonly Case[]): Promise<CaseResult[]> => {
       const observed = round.map(async (trialCase, index) => {
+        const site = cases.indexOf(trialCase) + 1;
+        const healthy = this.#visits.filter((visit) => visit.site === site && visit.atMs >= watchedFromMs);
         await sleep(index * staggerMs);
-        return this.#observe(trialCase, cases.indexOf(trialCase) + 1);
+        return this.#observe(trialCase, site, healthy);
       });
-      results.push(...(await Promise.all(observed)).map((conclude) => conclude()));
-    }
+      return (await Promise.all(observed)).map((conclude) => conclude());
+    };
+    const earlyResults = sleep(earlyMs).then(() => playRound(early));
+    await sleep(this.#learningMs + healthyMs);
+    const beforeStaging = [...this.#statements];
+    const results = [
+      ...(await playRound(later.filter(({ isLate }) => isLate !== true))),
+      ...(await earlyResults),
+      ...(await playRound(later.filter(({ isLate }) => isLate === true))),
+    ];
+    const aboutEarlyFaults = new Set((await earlyResults).flatMap(({ statements }) => statements));
+    const whileHealthy = beforeStaging.filter((statement) => !aboutEarlyFaults.has(statement));
     const sites = cases.map(({ expectationAt }, index) => expectationAt(index + 1));
     const aboutSites = new Set(sites.flatMap((expectation) => judge(this.#statements, expectation).statements));
-    const aboutNoSite = this.#statements.slice(whileHealthy.length).filter((statement) => !aboutSites.has(statement));
+    const aboutNoSite = this.#statements.slice(beforeStaging.length).filter((statement) => !aboutSites.has(statement));
     return { cases: results, whileHealthy, aboutNoSite, loads: this.#loads };
   }
 
@@ -70,14 +82,14 @@ export class Trial {
    * that a message which arrives while other cases are still observed counts too.
    */
   async #observe(
-    { name, group, expectationAt, sparesVisitors = group === 'background' }: Case,
+    { name, group, circumstance, expectationAt, sparesVisitors = group === 'background' }: Case,
     site: number,
+    healthy: readonly Visit[],
   ): Promise<() => CaseResult> {
     const expectation = expectationAt(site);
     const isFault = expectation.cause !== undefined;
-    const healthy = this.#healthyVisits.filter((visit) => visit.site === site);
     const beganAtMs = Date.now();
-    const stagingError = await this.#rig.stage(name, site).then(() => undefined, String);
+    const stagingError = await this.#stage(name, site, circumstance).then(() => undefined, String);
     const stagedAtMs = Date.now();
     this.#note(stagingError ?? `Staged ${name} on site ${site}`);
 
@@ -102,6 +114,21 @@ export class Trial {
       this.#loads.push(loadavg()[0] ?? 0);
     } while (Date.now() < endMs && !isSettled(conclude()));
     return conclude;
+  }
+
+  async #stage(name: string, site: number, circumstance: Circumstance | undefined): Promise<void> {
+    const stageAndWait = async (step: string, waitMs: number): Promise<void> => {
+      await this.#rig.stage(step, site);
+      this.#note(`Prepared site ${site} with ${step}`);
+      await sleep(waitMs);
+    };
+    if (circumstance === 'restarted' || circumstance === 'replaced')
+      await stageAndWait(circumstance, afterDisruptionMs);
+    if (circumstance === 'twice') {
+      await stageAndWait(name, repetition.faultMs);
+      await stageAndWait(`${name}-repaired`, repetition.pauseMs);
+    }
+    await this.#rig.stage(name, site);
   }
 
   #startOutside(addresses: readonly (Address & { readonly pages: readonly Page[] })[]): void {
