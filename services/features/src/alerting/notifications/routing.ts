@@ -36,8 +36,10 @@ export class Routing {
    */
   select(findings: readonly Finding[], severity: Finding['severity']): ReadonlyMap<string, number> {
     const selected = new Map<string, number>();
+    // A stolen key may have signed the routes, so every receiver gets the warning about that key.
+    const trustedRoutes = findings.some(({ cause }) => cause === 'policy-lapsed') ? [] : this.#routes;
     for (const receiver of this.receivers) {
-      const routes = this.#routes.filter((route) => route.receiver === receiver);
+      const routes = trustedRoutes.filter((route) => route.receiver === receiver);
       const matching = routes.filter(
         (route) =>
           (severity === 'critical' || route.severity === 'warning') &&

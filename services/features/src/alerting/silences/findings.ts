@@ -31,6 +31,7 @@ export const muteAnnouncementCause = 'mute-added';
 type Selector = Pick<Silence, 'node' | 'label' | 'rule'> & {
   readonly on?: NodeSelector;
   readonly severity?: 'warning';
+  readonly isOfPolicy?: boolean;
 };
 /** A silence that has begun, a maintenance window that is open, or a mute of the policy. */
 export type Mute = Selector & NonNullable<Finding['silence']> & Pick<Silence, 'since'>;
@@ -78,6 +79,7 @@ export function openWindowsOf(windows: readonly MaintenanceWindow[], nowMs: numb
       until: new Date(span.endMs).toISOString(),
       reason: `maintenance window ${name}`,
       by: 'the policy',
+      isOfPolicy: true,
     };
     const place = { node: null, label: null, ...(Object.keys(window.on).length > 0 && { on: window.on }) };
     return (window.rules.length === 0 ? [null] : window.rules).map((rule) => ({ ...mute, ...place, rule }));
@@ -97,6 +99,7 @@ export function endlessSilencesOf(policyMutes: readonly PolicyMute[]): Mute[] {
       until: '9999-12-31T00:00:00.000Z',
       reason: printable(reason),
       by: 'the policy',
+      isOfPolicy: true,
     })),
   );
 }
@@ -203,6 +206,8 @@ function jointSilenceOf(
 function mutes(selector: Selector, finding: Finding, nodes: ReadonlyMap<string, NamedNode>): boolean {
   const { cause, id, subject } = finding;
   const { check, isolatedNode } = factsOf(finding);
+  // A stolen key may have signed the policy, which therefore cannot hide the warning about that key.
+  if (cause === 'policy-lapsed' && selector.isOfPolicy === true) return false;
   if (selector.severity === 'warning' && finding.severity !== 'warning') return false;
   // A silence for the finding `missing` also covers other kinds of absence, such as `shut-down`, since the user cannot
   // know in advance which will occur. It does not cover crash loops.
