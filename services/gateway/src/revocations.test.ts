@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
 import { decodeCertificate } from '@starling/gossip/format';
 import { keyIdOf } from '@starling/runtime/certificates';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -19,6 +20,8 @@ it('a target that the designated node has revoked is rejected, although a connec
   onTestFinished(() => targets.close());
   const checkAll = () => Promise.all(targets.all.map((target) => target.check()));
   expect(await checkAll()).toEqual([true, true, true]);
+  const stream = targets.get('stolen').openStream(null);
+  await once(stream, 'open');
 
   const key = keyIdOf(decodeCertificate(new X509Certificate(leaf.cert).raw)!);
   const time = new Date().toISOString();
@@ -31,5 +34,6 @@ it('a target that the designated node has revoked is rejected, although a connec
   });
   onTestFinished(followRevocations(targets));
   await expect.poll(checkAll).toEqual([true, true, false]);
+  expect(stream.readyState).not.toBe(stream.OPEN);
   expect(targets.get('stolen').upstream.detail).toContain('an operator has revoked its key');
 });

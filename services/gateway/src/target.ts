@@ -36,6 +36,7 @@ export class Target {
   readonly #cluster: string;
   readonly #lookup: LookupFunction | undefined;
   readonly #revokedKeys: () => readonly string[];
+  readonly #streams = new Set<WebSocket>();
   #requestAgent: https.Agent;
   #streamAgent: https.Agent;
   #upstream: UpstreamStatus = { state: 'connecting', since: new Date().toISOString(), detail: null };
@@ -177,7 +178,7 @@ export class Target {
     const url = new URL(paths.stream, this.url);
     url.protocol = 'wss:';
     if (resume !== null) url.searchParams.set('resume', resume);
-    return new WebSocket(url, {
+    const stream = new WebSocket(url, {
       agent: this.#streamAgent,
       headers: isPlain ? plainHeaders : {},
       handshakeTimeout: gatewayLimits.streamOpenTimeoutMs,
@@ -185,6 +186,14 @@ export class Target {
       perMessageDeflate: false,
       skipUTF8Validation: false,
     });
+    this.#streams.add(stream);
+    return stream.once('close', () => this.#streams.delete(stream));
+  }
+
+  /** Ends all requests and streams, so that the node must show its certificate again. */
+  reconnect(certificates: Certificates): void {
+    this.renew(certificates);
+    for (const stream of this.#streams) stream.terminate();
   }
 
   markReachable(): void {

@@ -78,11 +78,10 @@ export class Targets {
     for (const target of this.all) target.renew(certificates);
   }
 
-  /** Each other target must show its certificate again after a change of the revoked keys. */
   setRevokedKeys(keyIds: readonly string[]): void {
     if (keyIds.join() === this.#revokedKeys.join()) return;
     this.#revokedKeys = keyIds;
-    for (const target of this.all) if (target !== this.designated) target.renew(this.#certificates);
+    for (const target of this.all) if (target !== this.designated) target.reconnect(this.#certificates);
   }
 
   close(): void {
