@@ -4,6 +4,7 @@ import { realLines } from '../../services/features/src/traffic/examination/real-
 import { systemError } from './rig/file-tree.js';
 import { Fleet } from './rig/fleet.js';
 import { nginx } from './rig/layouts.js';
+import type { Machine } from './rig/machine.js';
 
 const errorLog = '/var/log/nginx/error.log';
 
@@ -51,18 +52,18 @@ it('a database at its limit of connections is the first lead, although it logs t
 });
 
 it('an error log that a restart of the node closes is one warning', async () => {
+  const prepare = ({ files }: Machine): void => {
+    files.write(errorLog, '');
+    const stat = files.stat.bind(files);
+    files.stat = (path) => ({ ...stat(path), uid: 0 });
+  };
   const fleet = await Fleet.start({
-    warmUp: '1s',
+    warmUp: '4m',
     settings: { STARLING_LOGS: 'true' },
-    machines: [{ name: 'web-1', isSender: true, services: [nginx] }],
+    machines: [{ name: 'web-1', isSender: true, services: [nginx], prepare }],
     policy: { checks: { blog: 'http://web-1/' } },
   });
   const { files, node } = fleet.machine('web-1');
-  files.write(errorLog, '');
-  const stat = files.stat.bind(files);
-  files.stat = (path) => ({ ...stat(path), uid: 0 });
-  await fleet.run('4m');
-  fleet.takeTexts();
   // The status of a closed file can still be read.
   const read = files.read.bind(files);
   files.read = (path) => {

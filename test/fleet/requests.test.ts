@@ -57,6 +57,28 @@ it('a broken path is one message, which neither a restart nor a closed log resol
   expect(report.figures).toContainEqual({ label: 'Failed requests', value: expect.stringMatching(/^\d+ of [\d,]+$/) });
 });
 
+it('a closed log is a loss that can end, although the log of a location is never counted', async () => {
+  const prepare = (machine: Machine): void => {
+    countRequests(machine, 'nginx', { 'shop.example': { perSecond: 0 } });
+    const path = '/etc/nginx/nginx.conf';
+    machine.files.write(
+      path,
+      machine.files.read(path).replace('listen 80;', '$& location /api { access_log /srv/api.log; }'),
+    );
+  };
+  const fleet = await Fleet.start({
+    machines: [{ name: 'web-1', isSender: true, services: [nginx], prepare }],
+    settings: { STARLING_ENTRANCES: 'notify', STARLING_LOGS: 'true' },
+    warmUp: '4m',
+  });
+  const web = fleet.machine('web-1');
+  expect((await runCommand(web, ['doctor'])).output).toContain('a location with its own access_log');
+  web.files.failures.set('/var/log/nginx/access.log', 'EACCES');
+  await expectTexts(fleet, '7m', /^Warning: Starling has a new blind spot/);
+  web.files.failures.clear();
+  await expectTexts(fleet, '4m', /^Resolved: Starling/);
+});
+
 it('an edit that nginx has not loaded changes nothing, and a log that nginx has not reopened is a loss', async () => {
   let server = { accessLog: '' };
   const prepare = (machine: Machine): void => {

@@ -40,6 +40,7 @@ const provenMs = 60_000;
 /** A loss is dropped if no feature confirms it within this time, as when its feature was switched off. */
 const unconfirmedMs = 10 * 60_000;
 const maxBlindSpots = 12;
+const maxWatchedSources = 512;
 
 export const blindSpotsKind: RecordKind<readonly BlindSpot[]> = {
   name: 'blind-spots',
@@ -85,7 +86,6 @@ class BlindSpots {
   /** The losses that no feature confirms at present. */
   readonly #unconfirmed = new Map<string, object>();
   #surroundings: Surroundings | undefined;
-  #saved: SightMemory | null = null;
 
   constructor(publish: Owner['publish']) {
     this.#publish = publish;
@@ -98,7 +98,6 @@ class BlindSpots {
   /** Other features may have noted blind spots before this call. */
   start(surroundings: Surroundings, saved: SightMemory | null): void {
     this.#surroundings = surroundings;
-    this.#saved = saved;
     for (const what of saved?.watched ?? []) this.#watched.add(what);
     for (const spot of saved?.spots ?? []) {
       this.#earlierStartsMs.set(spot.what, spot.sinceMs);
@@ -111,11 +110,6 @@ class BlindSpots {
     // A blind spot that appears later is a new one.
     if (this.#earlierStartsMs.size > 0)
       surroundings.scheduler.after(unconfirmedMs, () => this.#earlierStartsMs.clear());
-  }
-
-  wasReadBeforeRestart(what: string): boolean {
-    const spot = this.#saved?.spots.find((earlier) => earlier.what === what);
-    return this.#saved?.watched.includes(what) === true && (spot === undefined || spot.reasonName === 'unreadable');
   }
 
   set(what: string, reason: string, reasonName: GapReasonName, isLoss = false): void {
@@ -153,7 +147,25 @@ class BlindSpots {
     const lastedMs = (nowMs ?? 0) - (this.#streaks.get(what)?.fromMs ?? 0);
     if (error !== null) return this.set(what, error, reasonName, this.#watched.has(what) && lastedMs >= lossDelayMs);
     this.#remove(what);
-    if (lastedMs < provenMs || this.#watched.has(what)) return;
+    if (lastedMs >= provenMs) this.markWatched(what);
+  }
+
+  onPartialRead(what: string, reason: string, reasonName: GapReasonName): void {
+    this.#streaks.delete(what);
+    if (this.#spots.get(what)?.isLost === true) this.#remove(what);
+    this.set(what, reason, reasonName);
+    this.markWatched(what);
+  }
+
+  wasWatched(what: string): boolean {
+    return this.#watched.has(what);
+  }
+
+  markWatched(what: string): void {
+    if (this.#watched.has(what)) return;
+    // A source that still exists is marked again at its next read.
+    const [oldest = ''] = this.#watched;
+    if (this.#watched.size >= maxWatchedSources) this.#watched.delete(oldest);
     this.#watched.add(what);
     this.#surroundings?.onChange();
   }
@@ -225,9 +237,22 @@ export function noteBlindSpot(
   else spotsOf(owner).set(what, reason, reasonName);
 }
 
-/** Returns true if the previous run of this node has read the whole source, or has lost the source after reading it. */
-export function wasReadBeforeRestart(owner: Owner, what: string): boolean {
-  return spotsOf(owner).wasReadBeforeRestart(what);
+export interface WatchedSources {
+  has(name: string): boolean;
+  add(name: string): void;
+}
+
+/** Returns the sources of one kind, such as the logs of units, that this node has read in this run or an earlier run. */
+export function watchedSourcesOf(owner: Owner, kind: string): WatchedSources {
+  return {
+    has: (name) => spotsOf(owner).wasWatched(`${kind} of ${name}`),
+    add: (name) => spotsOf(owner).markWatched(`${kind} of ${name}`),
+  };
+}
+
+/** Lists the unwatched part of a source whose other parts have just been read. The loss of those parts sends a warning. */
+export function notePartialRead(owner: Owner, what: string, reason: string, reasonName: GapReasonName): void {
+  spotsOf(owner).onPartialRead(what, reason, reasonName);
 }
 
 /** Notes that a full record leaves out faults, which sends a warning if it lasts. `noteBlindSpot` with null ends the gap. */

@@ -1,28 +1,27 @@
 /** Says before any outage which logs a node cannot read although it was told to, with the reason and the remedy. */
 import type { FeatureContext } from '../../core/feature.js';
-import { noteBlindSpot, noteRead, wasReadBeforeRestart } from '../../core/blind-spots.js';
+import { noteBlindSpot, noteRead, watchedSourcesOf } from '../../core/blind-spots.js';
 import type { Unknown } from '../../platform/machine/files.js';
 import { LogJudge } from './log-judge.js';
 import { askJournal, ServiceLog } from './logs.js';
 
 const intervalMs = 60_000;
-/** After this many intervals, the judge knows the logs of all services that ran at the node's start. */
-const startIntervals = 3;
 const probeBytes = 4_096;
 
 /** Returns the judge of this machine's logs, and keeps the node's blind spots up to date with what the judge cannot read. */
 export function startLogJudge(context: FeatureContext, showsNames: boolean): LogJudge {
   const { machine, scheduler } = context;
   let closedJournal: Unknown | null = null;
-  const judge = new LogJudge(machine, (unit) => new ServiceLog(machine, unit, () => closedJournal));
+  const judge = new LogJudge(
+    machine,
+    (unit) => new ServiceLog(machine, unit, () => closedJournal),
+    watchedSourcesOf(context, 'the log'),
+  );
   // The rights of a process do not change while it runs, so a journal that could be read is not asked again.
   let isJournalOpen = false;
-  let intervals = 0;
   scheduler.every(intervalMs, async () => {
     // The logs of pods have a feature of their own.
     if (machine.host.system.container === 'pod') return;
-    // A node loses a right, such as the group adm, with a restart.
-    if (++intervals <= startIntervals && wasReadBeforeRestart(context, 'logs')) judge.assumeAllOpened();
     const { obstacle, newObstacle } = judge;
     if (!showsNames) noteBlindSpot(context, 'logs', 'STARLING_CONSUMERS hides the names of units', 'names-hidden');
     // A log that was never readable, such as the log of a new service, is no loss.

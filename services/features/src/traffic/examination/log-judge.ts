@@ -5,6 +5,7 @@
  * The text is split into records (log-records.ts), each record is reduced to its message (log-messages.ts), and equal messages
  * are counted (log-patterns.ts).
  */
+import type { WatchedSources } from '../../core/blind-spots.js';
 import { withoutAddresses } from '../../platform/foreign-text.js';
 import { reasonOf } from '../../platform/machine/errors.js';
 import { known, type Result, type Unknown, unknown } from '../../platform/machine/files.js';
@@ -78,15 +79,20 @@ interface EarlierFault {
 
 export class LogJudge {
   readonly #open: (unit: string) => Log;
-  /** The logs whose files could be read at some time. */
-  readonly #opened = new WeakSet<object>();
+  /** The units whose log files could be read at some time. */
+  readonly #opened: WatchedSources;
   readonly #logs = new Map<string, Log>();
   readonly #readings = new Map<string, Reading>();
   readonly #earlierFaults = new Map<string, EarlierFault>();
   /** The lines that each web server passes on, by the unit of that web server. */
   readonly #relayed = new Map<string, readonly RelayedLine[]>();
 
-  constructor(machine: Machine, open = (unit: string): Log => new ServiceLog(machine, unit)) {
+  constructor(
+    machine: Machine,
+    open = (unit: string): Log => new ServiceLog(machine, unit),
+    opened: WatchedSources = new Set(),
+  ) {
+    this.#opened = opened;
     this.#open = open;
   }
 
@@ -98,13 +104,8 @@ export class LogJudge {
   /** The obstacle of a log that this node could read earlier; null if there is no such log. */
   get newObstacle(): string | null {
     return (
-      [...this.#logs.values()].find((log) => log.obstacle !== undefined && this.#opened.has(log))?.obstacle ?? null
+      [...this.#logs].find(([unit, log]) => log.obstacle !== undefined && this.#opened.has(unit))?.[1].obstacle ?? null
     );
-  }
-
-  /** Treats each present log as a log that this node could read earlier. */
-  assumeAllOpened(): void {
-    for (const log of this.#logs.values()) this.#opened.add(log);
   }
 
   /** Notes how long the log files of a unit are now. No content is read. */
@@ -116,7 +117,7 @@ export class LogJudge {
     const [oldest = ''] = this.#logs.keys();
     if (this.#logs.size > maxWatchedUnits) this.#logs.delete(oldest);
     await log.mark(group, nowMs);
-    if (log.hasOpenFiles === true) this.#opened.add(log);
+    if (log.hasOpenFiles === true) this.#opened.add(unit);
   }
 
   /**

@@ -5,7 +5,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { gapReasonOf, groupBy } from '@starling/contract';
-import { noteBlindSpot, noteRead } from '../../core/blind-spots.js';
+import { noteBlindSpot, notePartialRead, noteRead } from '../../core/blind-spots.js';
 import type { FeatureContext } from '../../core/feature.js';
 import { withDeadline } from '../../platform/scheduler.js';
 import { type CounterLabel, type CountGap, type CountSource, type SourceReading, stepMs } from './counts.js';
@@ -103,6 +103,8 @@ export class RouterReaders {
       // The findings about workloads tell of a pod that does not run, and such a pod has no visitors.
       const isLoss = gap?.isFault === true && !isInOutage && !(router.isPod && gap.isRefused === true);
       if (gap === undefined || isLoss) noteRead(context, subject, text, gap?.reason);
+      else if (isOnlyPartial(router.plan, gap) && !isUndecided)
+        notePartialRead(context, subject, text ?? '', gap.reason);
       else noteBlindSpot(context, subject, text, gap.reason);
     }
   }
@@ -126,4 +128,9 @@ export class RouterReaders {
     if (isConfirmed === true) open.confirmedAtMs = nowMs;
     return { router, counters, seconds, gap, isUndecided };
   }
+}
+
+/** Returns true if all declared logs were read, and the gap concerns only the requests that these logs lack. */
+function isOnlyPartial(plan: SourcePlan, gap: RouterReading['gap']): boolean {
+  return plan.type === 'files' && isDeepStrictEqual(gap, plan.gap);
 }
