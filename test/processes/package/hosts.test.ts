@@ -147,6 +147,33 @@ describe.skipIf(!canRun)('Hosts under systemd', () => {
     expect((await machines.try('web-1', printed('host', 'testReceivers'))).stdout).toMatch(/^ntfy .*ECONNREFUSED/);
   });
 
+  it.each([
+    ['their root is replaced', 'starling replace-root'],
+    [
+      "the operator's folder is lost",
+      'rm -r .config/starling; starling replace-root --hosts web-1,web-2,web-3 --ssh-user root --seeds web-1,web-2',
+    ],
+  ])('keep their identities and their policy when %s', async (_, command) => {
+    const readIds = async () => (await untilAlive('web-1', hosts)).nodes.map(({ id }) => id).sort();
+    const readRoot = async () => (await machines.run('laptop', 'cat .config/starling/ca.crt')).trim();
+    await machines.run(
+      'laptop',
+      `echo 'mutes: { kept: { rule: io-pressure } }' | starling apply - --url http://127.0.0.1:8080`,
+    );
+    const ids = await readIds();
+    const oldRoot = await readRoot();
+    await machines.run('laptop', command);
+    expect(await readIds()).toEqual(ids);
+    for (const host of hosts) {
+      const trusted = await machines.run(host, 'cat /etc/starling/trust/*');
+      expect(trusted).toContain(await readRoot());
+      expect(trusted).not.toContain(oldRoot);
+      const policy = await machines.run(host, 'starling policy 2>&1');
+      expect(policy).toContain('kept: { rule: io-pressure }');
+      expect(policy).not.toContain('removed operator key');
+    }
+  });
+
   it('survive an upgrade of the package, and no longer expect a host that leaves', async () => {
     await machines.run('web-1', `dpkg -i ${deb}`);
     await untilAlive('web-1', hosts);
