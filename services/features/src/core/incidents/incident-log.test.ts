@@ -102,6 +102,14 @@ describe('an incident', () => {
     ]);
   });
 
+  it('keeps the text of its fault if the service is stopped for the repair', () => {
+    const rig = new Rig();
+    rig.see(2, findingOf('b', 'container-down', { severity: 'warning', text: 'keeps crashing' }));
+    rig.see(5, findingOf('b', 'container-down', { severity: 'critical', text: 'was stopped', suspicion: 'planned' }));
+    rig.see(6);
+    expect(rig.log.incidents.map(({ finding }) => finding.text)).toEqual(['keeps crashing']);
+  });
+
   it('has the lowest value as its worst if its rule fires below a threshold', () => {
     const rig = new Rig();
     for (const value of [8, 3, 6]) rig.see(2, findingOf('b', 'free', { evidence: { value, threshold: 10 } }));

@@ -79,6 +79,8 @@ export function withWordsOf({ causeSince: _, ...finding }: Finding, { statement,
  * otherwise 0. A transient version, such as a check without a result in the middle of an outage, is never the worse.
  */
 export function compareBadness(a: Finding, b: Finding): number {
+  // A requested stop that follows a fault is usually its repair, and must not replace the description of that fault.
+  if (a.suspicion === 'planned' && b.suspicion === undefined && a.cause === b.cause) return -1;
   const rankOf = ({ cause, severity }: Finding): number =>
     2 * Number(kindOf(cause).isTransient !== true) + Number(severity === 'critical');
   return rankOf(a) - rankOf(b) || compareValues(a, b) || a.subject.nodes.length - b.subject.nodes.length;
