@@ -74,3 +74,21 @@ it('an error log that a restart of the node closes is one warning', async () => 
   await fleet.run('10m');
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Warning: .*blind spot.*error.log is closed/s)]);
 });
+
+it('the errors of a site that has long been down are no lead for another site of its machine', async () => {
+  const services = ['blog', 'wiki'].map((name, i) => ({ name, uid: 1_000 + i, ports: [8_001 + i] }));
+  const fleet = await Fleet.start({
+    warmUp: '3m',
+    settings: { STARLING_LOGS: 'true' },
+    machines: [{ name: 'web-1', isSender: true, services }],
+    policy: { checks: { blog: 'http://web-1:8001/', wiki: 'http://web-1:8002/' } },
+  });
+  const web = fleet.machine('web-1');
+  web.service('blog').failureShare = 1;
+  fleet.every(2_000, () => web.service('blog').writeLog('ERROR: could not open the table'));
+  await fleet.run('4m');
+  expect(fleet.takeTexts()).toEqual([expect.stringContaining('blog on web-1 logs new errors')]);
+  web.service('wiki').failureShare = 1;
+  await fleet.run('90s');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Critical: wiki is down(?!.*blog)/s)]);
+});

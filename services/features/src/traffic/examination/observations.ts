@@ -1,5 +1,5 @@
 /** Turns the reports of the examination into leads, the deepest service first. core/causes/leads.ts ranks the leads. */
-import { factsOf, type Finding, groupBy, type Lead, printable } from '@starling/contract';
+import { factsOf, type Finding, groupBy, type Lead, printable, startMsOf } from '@starling/contract';
 import { type Graph, isAssumedSharedNeed } from '../../core/causes/graph.js';
 import { isWitnessedCause, leadOf, type LeadType } from '../../core/causes/leads.js';
 import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.js';
@@ -22,20 +22,32 @@ import { withWaitingReplicas } from './waiting-replicas.js';
 const maxIncidents = 64;
 const maxSymptoms = 8;
 const maxSubjects = 400;
+/** The symptoms of one fault begin within this time, because some probes run only once a minute. */
+const sameFaultMs = 2 * 60_000;
 
 export function withObservations(findings: readonly Finding[], view: FinderView, graph?: Graph): readonly Finding[] {
-  const symptomsByCause = groupBy(findings.filter(isSymptom), ({ key, causeKey = key }) => causeKey);
+  const allSymptoms = findings.filter(isSymptom);
+  const symptomsByCause = groupBy(allSymptoms, ({ key, causeKey = key }) => causeKey);
   if (graph === undefined || symptomsByCause.size === 0) return findings;
   let left = maxIncidents;
   return findings.map((finding) => {
     const symptoms = symptomsByCause.get(finding.key);
     if (symptoms === undefined || isWitnessedCause(finding, symptoms) || left-- <= 0) return finding;
-    const leads = [...(finding.leads ?? []), ...observationsOf(finding, symptoms.slice(0, maxSymptoms), graph, view)];
+    const own = symptoms.slice(0, maxSymptoms);
+    const startMs = Math.min(...own.map((symptom) => startMsOf(symptom)));
+    const older = allSymptoms.filter((symptom) => startMsOf(symptom) < startMs - sameFaultMs).slice(0, maxSymptoms);
+    const leads = [...(finding.leads ?? []), ...observationsOf(finding, own, older, graph, view)];
     return leads.length === 0 ? finding : { ...finding, leads };
   });
 }
 
-function observationsOf(finding: Finding, symptoms: readonly Finding[], graph: Graph, view: FinderView): Lead[] {
+function observationsOf(
+  finding: Finding,
+  symptoms: readonly Finding[],
+  olderSymptoms: readonly Finding[],
+  graph: Graph,
+  view: FinderView,
+): Lead[] {
   const { about: own = '', cause } = finding;
   // A lead claims no link, so the path includes the edges that are only guessed.
   const below = (id = ''): SubjectId[] => [
@@ -49,7 +61,13 @@ function observationsOf(finding: Finding, symptoms: readonly Finding[], graph: G
       .filter(hasSignOfFault)
       .map(({ unit }) => subjectId('unit', node, unit)),
   );
-  const nearby = distinctServices([...path, ...troubled], graph, view).slice(path.length);
+  // The services below an older symptom were already in trouble while this finding's site still worked.
+  const ofOlderFaults = new Set(
+    olderSymptoms.flatMap(({ about }) => below(about)).map((id) => serviceKeyOf(id, graph)),
+  );
+  const nearby = distinctServices([...path, ...troubled.filter((id) => !ofOlderFaults.has(id))], graph, view).slice(
+    path.length,
+  );
 
   const podReports = podReportsOf(view);
   const { leadType } = kindOf(cause);
