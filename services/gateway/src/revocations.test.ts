@@ -1,5 +1,4 @@
 import { X509Certificate } from 'node:crypto';
-import { once } from 'node:events';
 import { decodeCertificate } from '@starling/gossip/format';
 import { keyIdOf } from '@starling/runtime/certificates';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -21,7 +20,7 @@ it('a target that the designated node has revoked is rejected, although a connec
   const checkAll = () => Promise.all(targets.all.map((target) => target.check()));
   expect(await checkAll()).toEqual([true, true, true]);
   const stream = targets.get('stolen').openStream(null);
-  await once(stream, 'open');
+  await new Promise((resolve, reject) => stream.once('open', resolve).once('error', reject));
 
   const key = keyIdOf(decodeCertificate(new X509Certificate(leaf.cert).raw)!);
   const time = new Date().toISOString();
