@@ -314,6 +314,7 @@ export const stages = [
     steps: [
       // This file bounds the delay of records, which the pods of other files would lengthen.
       { files: [`${kubernetes}/install.test.ts`] },
+      { files: [`${kubernetes}/manual.test.ts`] },
       { files: [`${kubernetes}/`] },
       // These files break the services or the machines of the whole cluster, and the last one removes a machine.
       { env: { STARLING_TEST_ALONE: 'true' }, files: [`${kubernetes}/health.test.ts`] },

@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { ntfyProgram } from '../../support/install-page.js';
 import { isInstalled } from '../../support/installed.mjs';
 import { printed } from '../../support/printed-commands.js';
 import { composeLine, readmeLine } from '../../support/readme-commands.js';
@@ -21,12 +22,8 @@ it.runIf(canRun)('one command gives a first message, and then a message about a 
   const shop = new Shop(engine, 'shop', 8_010, 'no');
   await shop.compose('up -d');
   const chatFile = join(engine.folder, 'chat.txt');
-  // ntfy takes the title from a header, and the body does not repeat the title.
-  const chat = `require('http').createServer((request, response) => request
-    .on('data', (text) => require('fs').appendFileSync('${chatFile}', ' ' + request.headers.title + ' ' + text))
-    .on('end', () => response.end('{}'))).listen(9099, '127.0.0.1')`;
   writeFileSync(chatFile, '');
-  site.unit(2, 'chat', [process.execPath, '-e', chat]).start();
+  site.unit(2, 'chat', [process.execPath, '-e', ntfyProgram(chatFile)]).start();
   const untilChat = (wanted: RegExp) =>
     expect.poll(() => readFileSync(chatFile, 'utf8'), { timeout: 180_000, interval: 1_000 }).toMatch(wanted);
 
