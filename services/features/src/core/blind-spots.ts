@@ -250,7 +250,7 @@ export function watchedSourcesOf(owner: Owner, kind: string): WatchedSources {
   };
 }
 
-/** Lists the unwatched part of a source whose other parts have just been read. The loss of those parts sends a warning. */
+/** Lists the unwatched part of a source whose other parts have just been read. The loss of a read part sends a warning. */
 export function notePartialRead(owner: Owner, what: string, reason: string, reasonName: GapReasonName): void {
   spotsOf(owner).onPartialRead(what, reason, reasonName);
 }
