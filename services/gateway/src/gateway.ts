@@ -218,7 +218,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   });
   await addPage(app, options.pageDir);
   void failover.check();
-  const stopRevocations = followRevocations(targets);
+  const stopRevocations = followRevocations(targets, random);
   const close = async () => {
     stopRevocations();
     failover.stop();
