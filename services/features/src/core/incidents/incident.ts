@@ -81,6 +81,7 @@ export function withWordsOf({ causeSince: _, ...finding }: Finding, { statement,
 export function compareBadness(a: Finding, b: Finding): number {
   // A requested stop that follows a fault is usually its repair, and must not replace the description of that fault.
   if (a.suspicion === 'planned' && b.suspicion === undefined && a.cause === b.cause) return -1;
+  if (b.suspicion === 'planned' && a.suspicion === undefined && a.cause === b.cause) return 1;
   const rankOf = ({ cause, severity }: Finding): number =>
     2 * Number(kindOf(cause).isTransient !== true) + Number(severity === 'critical');
   return rankOf(a) - rankOf(b) || compareValues(a, b) || a.subject.nodes.length - b.subject.nodes.length;

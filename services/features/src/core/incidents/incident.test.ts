@@ -1,0 +1,9 @@
+import { expect, it } from 'vitest';
+import { findingOf } from '../../../../../test/support/findings.js';
+import { compareBadness } from './incident.js';
+
+it('a fault is worse than the requested stop that repairs it, in either order', () => {
+  const fault = findingOf('a', 'check-down:shop');
+  const stop = { ...fault, suspicion: 'planned' as const };
+  expect([compareBadness(fault, stop), compareBadness(stop, fault)]).toEqual([1, -1]);
+});
