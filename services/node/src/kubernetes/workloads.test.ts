@@ -144,3 +144,10 @@ it.each([
   const warning = warningOf({ involvedObject: { kind: 'Pod' }, reason, message });
   expect([warning?.obstacle, warning?.lacking]).toEqual([obstacle, lacking]);
 });
+
+it('the rejected pod of a Job is a warning about that Job', () => {
+  const involvedObject = { kind: 'Job', namespace: 'shop', name: 'dump-29982100' };
+  const message = 'Error creating: pods "dump-29982100-x7k2p" is forbidden: failed quota: compute';
+  const warning = warningOf({ involvedObject, reason: 'FailedCreate', message });
+  expect(warning).toMatchObject({ object: 'shop/dump-29982100', kind: 'Job', obstacle: 'quota' });
+});

@@ -279,7 +279,7 @@ export function warningOf(event: Partial<CoreV1Event>): ClusterWarning | null {
   const kind = involvedObject?.kind ?? '';
   const [, , obstacle] =
     obstacles.find(([ofReason, ofMessage]) => ofReason.test(reason) && ofMessage.test(message)) ?? [];
-  if (obstacle === undefined || !['Pod', 'ReplicaSet', 'StatefulSet', 'DaemonSet'].includes(kind)) return null;
+  if (obstacle === undefined || !['Pod', 'ReplicaSet', 'StatefulSet', 'DaemonSet', 'Job'].includes(kind)) return null;
   const atMs = new Date(
     series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata?.creationTimestamp ?? 0,
   ).getTime();

@@ -1,8 +1,8 @@
 /**
  * Reports a CronJob that used to succeed, and whose next two runs have had their time without a success. The runs have had
- * their time when they have ended, when their pod cannot start, or after some hours.
+ * their time when they have ended, when their pod cannot be created or started, or after some hours.
  */
-import type { ClusterCronJob } from '../../platform/kubernetes/cluster.js';
+import type { ClusterCronJob, WorkloadSnapshot } from '../../platform/kubernetes/cluster.js';
 import type { Obstacle, WorkloadPod } from '../../platform/kubernetes/pods.js';
 import { fact, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
 
@@ -23,6 +23,14 @@ export function findBlockedPods(pods: readonly WorkloadPod[], nowMs: number): Wo
   );
 }
 
+/** Returns the Jobs, as `namespace/name`, that have no pod because the API server rejects their pods, as a quota may. */
+export function findRejectedJobs({ warnings, pods }: Pick<WorkloadSnapshot, 'warnings' | 'pods'>): string[] {
+  const jobs = new Set(warnings.flatMap(({ kind, object }) => (kind === 'Job' ? object : [])));
+  if (jobs.size === 0 || pods === undefined) return [];
+  const podsOfJobs = pods.filter(({ owner }) => owner === null);
+  return [...jobs].filter((job) => !podsOfJobs.some((pod) => isPodOfJob(pod, job)));
+}
+
 /** What this node has seen of a CronJob since its last success. The times are Unix times. */
 interface Wait {
   /** The scheduled times of the first two runs. */
@@ -40,6 +48,7 @@ export class CronJobReporter {
     earlier: readonly WorkloadReport[],
     nowMs: number,
     blockedPods: readonly WorkloadPod[] = [],
+    rejectedJobs: readonly string[] = [],
   ): WorkloadReport[] {
     const known = new Map(earlier.flatMap((report) => (report.state === 'run-failed' ? [[report.name, report]] : [])));
     const previous = this.#waits;
@@ -53,12 +62,15 @@ export class CronJobReporter {
       const wait = nextWait(cronJob, previous.get(name), report?.sinceMs, nowMs);
       this.#waits.set(name, wait);
       const endedRuns = wait.runsMs.filter((runMs) => activeJobs.every((job) => dueAtMsOf(job) > runMs));
+      const jobs = activeJobs.map((job) => `${name.split('/')[0]}/${job}`);
       const isBlocked = blockedPods.some(
-        (pod) => pod.createdAtMs > succeededAtMs && activeJobs.some((job) => isPodOfJob(pod, name, job)),
+        (pod) => pod.createdAtMs > succeededAtMs && jobs.some((job) => isPodOfJob(pod, job)),
       );
-      const isLate = nowMs - (wait.lateSinceMs ?? nowMs) >= maxLateMs;
+      // A quota may queue a run on purpose, so a rejected run counts only after the next run is due.
+      const isRejected = jobs.length > 0 && jobs.every((job) => rejectedJobs.includes(job));
+      const isLate = nowMs - (wait.lateSinceMs ?? nowMs) >= (isRejected ? maxBlockedMs : maxLateMs);
       const isOverdue = endedRuns.length === 2 || isBlocked || isLate;
-      const hangs = isLate && activeJobs.length > 0;
+      const hangs = isLate && activeJobs.length > 0 && !isRejected;
       if (!isOverdue && endedRuns.length === 0) return [];
       return {
         ...fact(name, 'run-failed', hangs ? unendingRun : '', wait.runsMs[0] ?? cronJob.secondDueAtMs ?? nowMs),
@@ -95,8 +107,8 @@ function dueAtMsOf(job: string): number {
 }
 
 /** Kubernetes names a pod by the first 58 characters of its Job's name with a hyphen, and a random suffix. */
-function isPodOfJob(pod: WorkloadPod, cronJob: string, job: string): boolean {
-  const [namespace] = cronJob.split('/');
-  const prefix = `${job}-`.slice(0, 58);
+function isPodOfJob(pod: WorkloadPod, job: string): boolean {
+  const [namespace, name] = job.split('/');
+  const prefix = `${name}-`.slice(0, 58);
   return pod.name.startsWith(`${namespace}/${prefix}`);
 }

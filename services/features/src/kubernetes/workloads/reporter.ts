@@ -18,7 +18,7 @@ import type { Reporter, WatchRound } from '../../core/cluster-watcher.js';
 import { fact, type WorkloadReport, type WorkloadState } from '../../records/kubernetes/workloads-record.js';
 import { SustainedSet } from '../../platform/sustained.js';
 import { ChangeLog } from './changes.js';
-import { CronJobReporter, findBlockedPods } from './cron-jobs.js';
+import { CronJobReporter, findBlockedPods, findRejectedJobs } from './cron-jobs.js';
 import { DeclaredChanges } from './declared-changes.js';
 import { certainShare, WorkloadHistory } from './history.js';
 import { labelReports } from './labels.js';
@@ -152,6 +152,7 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
     });
     const revisions = this.#revisions.report(this.#options.namedChanges?.() ?? [], nowMs);
     const cronJobs = snapshot.cronJobs?.filter(({ name }) => this.#isSelected(name)) ?? [];
+    const blockedPods = findBlockedPods(snapshot.pods ?? [], nowMs);
     const keys = this.#options.labelKeys?.() ?? [];
     const labels = labelReports({
       keys,
@@ -182,7 +183,7 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
         .sort()
         .slice(0, workloadLimits.finishing)
         .map((name) => fact(name, 'finishes')),
-      ...this.#cronJobs.report(cronJobs, [...agreed, ...previous], nowMs, findBlockedPods(snapshot.pods ?? [], nowMs)),
+      ...this.#cronJobs.report(cronJobs, [...agreed, ...previous], nowMs, blockedPods, findRejectedJobs(snapshot)),
       ...services.urgent,
       ...changes.urgent,
       ...listed.slice(0, workloadLimits.detailed).flatMap(({ name }) => detailsOf(histories.get(name))),
@@ -282,7 +283,7 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
     );
     const wantedPods: string[] = [];
     for (const { object, kind, machine, obstacle, lacking, atMs } of warnings) {
-      if (!this.#isSelected(object)) continue;
+      if (!this.#isSelected(object) || kind === 'Job') continue;
       const watched = kind === 'Pod' ? present?.get(object) : undefined;
       const workload =
         (watched === undefined ? owned.workloadOfReplicaSet(object) : owned.workloadOf(watched)) ??

@@ -14,7 +14,7 @@ import { applicationMapOf, podEdgesKind } from '../../records/kubernetes/pod-edg
 import { workloadOfPod } from '../../platform/kubernetes/pod-names.js';
 import { clusterViewOf, fact, type WorkloadReport, workloadsKind } from '../../records/kubernetes/workloads-record.js';
 import { VirtualTime } from '../../platform/virtual-time.fixture.js';
-import { CronJobReporter, findBlockedPods } from './cron-jobs.js';
+import { CronJobReporter, findBlockedPods, findRejectedJobs } from './cron-jobs.js';
 import { workloadFindings } from './findings.js';
 import { WorkloadHistory } from './history.js';
 import { hasOwnFault, placesOf } from './obstacles.js';
@@ -177,6 +177,25 @@ it.each([
     1_000 + 60_000 * minutes,
   );
   expect(new CronJobReporter().report([cronJob], [], 0, blocked).some(({ isOverdue }) => isOverdue)).toBe(isReported);
+});
+
+it('a run whose pods are rejected is reported five minutes after the next run is due, unless it has got a pod', () => {
+  const cronJob = {
+    name: 'a/b',
+    scheduledAtMs: 60_000,
+    succeededAtMs: 1,
+    secondDueAtMs: 600_000,
+    activeJobs: ['b-1'],
+    isSuspended: false,
+  };
+  const warnings = [{ object: 'a/b-1', kind: 'Job', machine: '', obstacle: 'quota', atMs: 60_000 }] as const;
+  const reportsBeside = (pod: string) => {
+    const reporter = new CronJobReporter();
+    const rejected = findRejectedJobs({ warnings, pods: [{ name: pod, owner: null } as never] });
+    return [10, 14, 15].map((minute) => reporter.report([cronJob], [], minute * 60_000, [], rejected));
+  };
+  expect(reportsBeside('a/other-1-x7k2p')).toMatchObject([[], [], [{ isOverdue: true, reason: '' }]]);
+  expect(reportsBeside('a/b-1-x7k2p')).toEqual([[], [], []]);
 });
 
 it('a daily CronJob whose run hangs is reported six hours after its second run was due, also by the next watcher', () => {
