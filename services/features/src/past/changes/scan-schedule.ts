@@ -17,8 +17,8 @@ import type { JournalEntry } from './record.js';
 
 type Context = Pick<FeatureContext, 'machine' | 'scheduler' | 'clock'>;
 
-/** Any number of faults cause six scans in a row, and then one scan in two minutes. */
-const scanRate = { burst: 6, pauseMs: 2 * 60_000, minGapMs: 3_000 } as const;
+/** Any number of faults cause six scans in a row, and then two scans a minute, so that a later fault gets its scan soon. */
+const scanRate = { burst: 6, pauseMs: 30_000, minGapMs: 3_000 } as const;
 const surveyDelayMs = 20_000;
 const surveyGapMs = 10 * 60_000;
 const followIntervalMs = 60_000;
