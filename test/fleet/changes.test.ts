@@ -1,7 +1,8 @@
-/** Faults that follow a change. Nobody has typed a check, and no node reads a log. */
+/** Faults that follow a change. No node reads a log. */
 import { expect, it } from 'vitest';
 import { MadeUpCluster } from './rig/cluster.js';
 import { Fleet } from './rig/fleet.js';
+import { controllerAddress } from './rig/ingress.js';
 import { application, nginx, postgresql } from './rig/layouts.js';
 import type { Machine } from './rig/machine.js';
 
@@ -157,4 +158,22 @@ it('a passed probe clears a rollout, unless the site then answers that its rate 
 
   expect(await messageAfter(429), fleet.describe()).toMatch(/status 429.*\n1\. Changed .*shop\/web was rolled out/);
   expect(await messageAfter(500), fleet.describe()).not.toContain('Changed');
+});
+
+it('a typed check that names its site in the header Host gets the changed Ingress as a lead', async () => {
+  const policy = { checks: { shop: { url: `http://${controllerAddress}/`, headers: { Host: 'shop.example' } } } };
+  const site = { service: 'shop/web', annotations: {} };
+  const { fleet, ingress } = await MadeUpCluster.start(
+    { settings, policy, warmUp: '190s', machineCount: 2 },
+    (made) => {
+      made.deploy('ingress/traefik', 1);
+      made.deploy('shop/web', 1, { calls: [] });
+      made.ingress.sites.set('shop.example', site);
+    },
+  );
+  ingress.sites.set('shop.example', { ...site, status: 404, annotations: { middlewares: 'missing' } });
+  await fleet.run('2m');
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([
+    expect.stringMatching(/^Critical: shop is down.*\n1\. Changed .*the annotation middlewares was added/),
+  ]);
 });

@@ -100,10 +100,11 @@ export async function startIsolated(
           passesOf: (subject) => attempt(() => part.passesOf?.(subject)) ?? [],
           servedAtMs: (subject) => attempt(() => part.servedAtMs?.(subject)),
           routersOf: (subject) => attempt(() => part.routersOf?.(subject)) ?? [],
+          declarersOf: (subject) => attempt(() => part.declarersOf?.(subject)) ?? [],
           clientsOf: (subject) => attempt(() => part.clientsOf?.(subject)) ?? [],
           watchedSubjects: () => attempt(() => part.watchedSubjects?.()) ?? [],
           subjects: () => attempt(() => part.subjects?.()) ?? [],
-        };
+        } satisfies Required<typeof part>;
       },
     }),
     lookForCause: (subjects) => attempt(() => feature.lookForCause?.(subjects)),

@@ -152,7 +152,7 @@ function apiOf(cluster: MadeUpCluster, machine: Machine): Cluster {
               namespaces,
               warnings,
               cronJobs,
-              declared: cluster.declaredObjects(),
+              declared: [...cluster.declaredObjects(), ...cluster.ingress.declaredObjects()],
               networkPolicies: [...cluster.ingress.policies.values()],
             };
           },

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type {
   ClusterNetworkPolicy,
   ClusterRoute,
+  DeclaredObject,
   ProbeRequest,
   RoutedService,
   RouteSnapshot,
@@ -11,6 +12,7 @@ import type {
 } from '@starling/features/node';
 import { networkPolicyOf } from '../../../services/node/src/kubernetes/network-policies.js';
 import { counterNamesOfIngress } from '../../../services/node/src/kubernetes/counter-names.js';
+import { declaredIngress } from '../../../services/node/src/kubernetes/declarations.js';
 import { ingressRouteOf } from '../../../services/node/src/kubernetes/routes.js';
 import type { MadeUpCluster } from './cluster.js';
 import { epochMs, toMs } from './time.js';
@@ -33,6 +35,8 @@ export interface Site {
   retryAfter?: string;
   /** The value of the annotation `starling.entrance`. */
   choice?: string;
+  /** Further annotations. Only an Ingress that has this field reports its changes. */
+  annotations?: Record<string, string>;
   hasTls?: boolean;
   /** False for a route that its controller rejects, as a Gateway may reject an HTTPRoute. */
   isAccepted?: boolean;
@@ -68,6 +72,13 @@ export class MadeUpIngress {
     const spec = { podSelector: {}, policyTypes: ['Ingress'], ingress: admitted === 'router' ? [rule] : [] };
     const metadata = { namespace, name, creationTimestamp: time, managedFields };
     this.policies.set(fullName, networkPolicyOf({ metadata, spec }));
+  }
+
+  declaredObjects(): DeclaredObject[] {
+    return [...this.sites.values()].flatMap(({ service, annotations }) => {
+      const [namespace = '', name = ''] = service.split('/');
+      return annotations === undefined ? [] : declaredIngress({ metadata: { namespace, name, annotations } });
+    });
   }
 
   /** Returns the label under which Traefik counts the requests to a site. */

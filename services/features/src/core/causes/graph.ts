@@ -68,6 +68,10 @@ export class Graph {
     return this.#parts.flatMap((part) => part.routersOf?.(parseSubject(id)) ?? []);
   }
 
+  declarersOf(id: SubjectId): string[] {
+    return this.#parts.flatMap((part) => part.declarersOf?.(parseSubject(id)) ?? []);
+  }
+
   clientsOf(id: SubjectId): SubjectId[] {
     const subject = parseSubject(id);
     return [...new Set(this.#parts.flatMap((part) => part.clientsOf?.(subject) ?? []))];

@@ -116,6 +116,8 @@ export interface GraphPart {
   readonly passesOf?: (subject: Subject) => readonly PassSeries[];
   /** Returns the ports through which the probes of a check go, although the check may need only the backend behind them. */
   readonly routersOf?: (subject: Subject) => readonly SubjectId[];
+  /** Returns the objects that declare the site of a check, such as `Ingress shop/web`. */
+  readonly declarersOf?: (subject: Subject) => readonly string[];
   /**
    * Returns the subjects that have a need for this subject. The function is called only for services and machines that have ended, to
    * find out whether another server has taken over their clients, and for examined containers.

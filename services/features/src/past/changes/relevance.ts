@@ -83,7 +83,11 @@ export class Relevance {
     // A change can make a server unreachable, and the edge to that server then looks idle.
     this.#application = new Set([...this.#path, ...(graph?.reachableFrom(starts, maxSubjects, isKnown) ?? [])]);
     this.#graph = graph;
-    this.#declarations = new Set(members.map((member) => factsOf(member).declaredBy));
+    this.#declarations = new Set([
+      ...members.map((member) => factsOf(member).declaredBy),
+      // The findings of typed checks and of counted requests name no Ingress, but have the site on their path.
+      ...[...this.#path].flatMap((id) => graph?.declarersOf(id) ?? []),
+    ]);
     const nodes = [
       node,
       ...finding.subject.nodes.slice(0, maxSubjects),

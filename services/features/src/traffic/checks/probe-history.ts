@@ -1,4 +1,4 @@
-/** Tells other features when a harmed site was last seen to be good, and through which routers its probes go. */
+/** Tells other features when a harmed site was last seen to be good, what declares the site, and which routers its probes pass. */
 import { type GraphPart, type PassSeries, type Subject, subjectId } from '../../core/causes/subject.js';
 import type { FinderView } from '../../core/finder.js';
 import { lastPassesKind } from './record.js';
@@ -9,7 +9,7 @@ export function probeHistoryPart(
   verdictOf: (subject: Subject) => CheckVerdict | undefined,
   view: FinderView,
   timelines: SiteTimelines | undefined,
-): Pick<GraphPart, 'passesOf' | 'routersOf'> {
+): Pick<GraphPart, 'passesOf' | 'routersOf' | 'declarersOf'> {
   const placesOf = (subject: Subject): readonly CheckPlace[] =>
     (verdictOf(subject)?.places ?? []).filter(({ node }) => subject.node === '' || node.id === subject.node);
   return {
@@ -22,6 +22,10 @@ export function probeHistoryPart(
         return { firstMs: view.localTime(node.id, firstAtMs), lastMs: view.localTime(node.id, atMs), maxPauseMs };
       });
       return timelines?.passesOf(subject.name, ofProbes) ?? ofProbes;
+    },
+    declarersOf: (subject) => {
+      const entrance = verdictOf(subject)?.check.entrance;
+      return entrance === undefined ? [] : [entrance.facts.declaredBy];
     },
     routersOf: (subject) => {
       const { probers, isOfCluster } = verdictOf(subject)?.check.entrance ?? {};

@@ -4,7 +4,7 @@
  *
  *     shop is down: no connection within 5s; the site answers at its router, but not at its public address
  */
-import { factsOf, type Finding } from '@starling/contract';
+import { factsOf, type Finding, hostName } from '@starling/contract';
 import { type FinderView, withClause } from '../../core/finder.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { isUnreached } from '../../platform/probes/outcomes.js';
@@ -12,16 +12,14 @@ import { isFailing } from '../../records/entrances/record.js';
 import { lastPassesKind } from '../checks/record.js';
 import { type CheckPlace, type CheckVerdict, findEntry } from '../checks/verdicts.js';
 
-function isOfPublicName({ target, headers, isOnEachNode, entrance }: ServiceCheck): boolean {
-  return (
-    entrance === undefined && target.protocol.startsWith('http') && !isOnEachNode && headers?.['host'] === undefined
-  );
+function isOfPublicName({ target, isOnEachNode, entrance }: ServiceCheck): boolean {
+  return entrance === undefined && target.protocol.startsWith('http') && !isOnEachNode;
 }
 
 /** Returns the name that the inner probe of a check would have, or undefined if the check can have none. */
 export function innerNameOf(check: ServiceCheck): string | undefined {
   const { host, path } = check.target;
-  const name = host + (path === '/' ? '' : path);
+  const name = (hostName(check.headers?.['host']) ?? host) + (path === '/' ? '' : path);
   return isOfPublicName(check) && name !== check.name ? name : undefined;
 }
 
@@ -72,8 +70,8 @@ export function withInnerProbes(
     const { check, declaredBy } = factsOf(finding);
     if (declaredBy !== undefined && pairs.some(([, inner]) => inner.check.name === check)) return [];
     const pair = finding.cause === 'check-down' ? pairs.find(([outer]) => outer.check.name === check) : undefined;
-    return pair !== undefined && answersOnlyInside(...pair, view)
-      ? withClause(finding, 'the site answers at its router, but not at its public address')
-      : finding;
+    if (pair === undefined || !answersOnlyInside(...pair, view)) return finding;
+    const address = pair[0].check.headers?.['host'] === undefined ? 'its public address' : 'the checked address';
+    return withClause(finding, `the site answers at its router, but not at ${address}`);
   });
 }
