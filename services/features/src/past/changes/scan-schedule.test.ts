@@ -8,7 +8,7 @@ it('a burst of faults causes few scans, and the next fault still gets its scan w
   const follow = vi.spyOn(FileScan.prototype, 'followChangedFiles').mockResolvedValue();
   onTestFinished(() => [scan, follow].forEach((spy) => spy.mockRestore()));
   const time = new VirtualTime();
-  const machine = { reads: { note: vi.fn() }, systemd: { onRunChange: vi.fn() } } as never;
+  const machine = { clock: time, reads: { note: vi.fn() }, systemd: { onRunChange: vi.fn() } } as never;
   const listener = { onChanges: vi.fn(), onConstantFiles: vi.fn() };
   const schedule = new ScanSchedule({ machine, scheduler: time.scheduler, clock: time }, listener);
   for (let second = 0; second < 25; second++) {
