@@ -50,6 +50,8 @@ export class RecordedEngine {
   /** The page that each service has at `PORT/PATH`, by `SERVICE:PORT/PATH`. The argument is the id of the container. */
   readonly pages = new Map<string, (container: string) => string>();
   isAway = false;
+  /** Docker neither opens nor lists the ports of a container in an internal network. */
+  publishesPorts = true;
   refusesEvents = false;
   /** The recorder asked for the list once a second. A busy engine updates its list some time after an event. */
   listLagMs = -1_000;
@@ -119,7 +121,11 @@ export class RecordedEngine {
   }
 
   #labelled(container: Listed): Listed {
-    return { ...container, Labels: { ...container.Labels, ...this.labels.get(serviceOf(container)) } };
+    return {
+      ...container,
+      ...(!this.publishesPorts && { Ports: [] }),
+      Labels: { ...container.Labels, ...this.labels.get(serviceOf(container)) },
+    };
   }
 
   #log(path: string, fromMs: number, untilMs: number): Buffer {
@@ -169,7 +175,7 @@ export class RecordedEngine {
       if (serviceOf(container) === 'web') for (const call of this.calls) namespace.calls.set(...call);
     }
     const { listeners } = this.#daemon;
-    if (find('proxy') === undefined) listeners.clear();
+    if (find('proxy') === undefined || !this.publishesPorts) listeners.clear();
     else if (listeners.size === 0) listeners.set(8_080, this.#machine.nextNumber());
     this.#daemon.failureShare = Number(this.isFailing || find('web') === undefined || find('db') === undefined);
     this.#daemon.isBlocked = this.holding.includes('proxy');
@@ -231,6 +237,18 @@ export class RecordedEngine {
     this.stop(service);
     this.#emit({ Type: 'container', Action: 'destroy', Actor: { ID: container?.Id, Attributes: container?.Labels } });
     this.#show(this.#list.filter(({ Id }) => Id !== container?.Id));
+  }
+
+  /** Removes all containers, as `docker compose down` does. Returns the function that starts new containers. */
+  takeDown(): () => void {
+    const list = this.#list.map((container) => ({ ...container, Id: `${this.#machine.nextNumber()}`.padEnd(64, 'c') }));
+    for (const container of list) this.remove(serviceOf(container));
+    return () => {
+      for (const { Id, Labels } of list)
+        for (const Action of ['create', 'start'])
+          this.#emit({ Type: 'container', Action, Actor: { ID: Id, Attributes: Labels } });
+      this.#show(list);
+    };
   }
 
   /** Stops a container on request, and returns the function that starts the container again. */

@@ -69,13 +69,26 @@ export interface ExpectedPort {
   readonly unit: string | undefined;
 }
 
+/** The ports of the machine that a container declares (entrances/declared-ports.ts). */
+export interface ContainerPorts {
+  readonly unit: string;
+  /** Changes whenever the container may declare other ports. */
+  readonly settingsId: string;
+  readonly tcpPorts: readonly {
+    readonly port: number;
+    readonly containerPort: number;
+    readonly address: string | null;
+  }[];
+}
+
 export interface EntranceSource {
   /** Identifies the Kubernetes cluster. Empty if the entrances belong to this machine. */
   readonly scope: string;
   /** Returns null while the sites are unknown. The result stays the same object until its content may have changed. */
   sites(): DeclaredSites | null;
-  /** Hands over the entrances that the node had when it last stopped. */
-  restore?(entrances: readonly Entrance[]): void;
+  readonly containerPorts?: readonly ContainerPorts[];
+  /** Hands over the entrances and the ports that the node had when it last stopped. */
+  restore?(entrances: readonly Entrance[], containerPorts?: readonly ContainerPorts[]): void;
   /** Reads the declarations again now. */
   refresh(): Promise<void>;
   stop(): void;

@@ -1,5 +1,5 @@
 /** Follows the containers of the machine, and keeps the entrances of a container for as long as visitors may miss them. */
-import { type Declaration, entranceLabel } from '../../records/entrances/declaration.js';
+import { type ContainerPorts, type Declaration, entranceLabel } from '../../records/entrances/declaration.js';
 import type { Entrance } from '../../records/entrances/record.js';
 import type { ContainerEngine } from '../../platform/machine/container-engine.js';
 import { endingOfContainer } from '../../platform/machine/endings.js';
@@ -7,6 +7,7 @@ import type { ListedContainer } from '../../platform/machine/engine-api.js';
 import { serviceNameOf } from '../../platform/machine/unit-names.js';
 import type { Probes } from '../../platform/probes/probes.js';
 import { allowListsOf, containerSites, type LocalDeclaration, type LocalSites } from './containers.js';
+import { DeclaredPorts } from './declared-ports.js';
 import { learningMs } from './entrance-past.js';
 import { choiceOf } from './names.js';
 import { isUsualWebPort, PublishedPorts } from './published-ports.js';
@@ -22,6 +23,7 @@ export class ContainerEntrances {
   readonly #engine: Engine;
   readonly #nowMs: () => number;
   readonly #ports: PublishedPorts;
+  readonly #declared = new DeclaredPorts();
   /** The running and the still needed containers, by unit. The engine forgets the ports of an ended container. */
   #containers = new Map<string, ListedContainer>();
   readonly #removedAtMs = new Map<string, number>();
@@ -32,7 +34,12 @@ export class ContainerEntrances {
     this.#ports = new PublishedPorts(probes, nowMs);
   }
 
-  restore(entrances: readonly Entrance[]): void {
+  get declaredPorts(): readonly ContainerPorts[] {
+    return this.#declared.all;
+  }
+
+  restore(entrances: readonly Entrance[], declaredPorts: readonly ContainerPorts[]): void {
+    this.#declared.restore(declaredPorts, this.#nowMs());
     this.#ports.restore(entrances);
   }
 
@@ -44,7 +51,7 @@ export class ContainerEntrances {
   /** @param served the ports 80 and 443, as far as the machine serves them */
   sites(served: readonly number[]): ContainerSites {
     const containers = this.#updateContainers();
-    if (this.#engine.listed !== null) this.#ports.keepOnly(containers);
+    if (this.#engine.listed !== null) this.#ports.keepOnly([...containers, ...this.#declared.all]);
     const routerPorts = routerPortsOf(served, containers);
     const allowLists = allowListsOf(containers);
     const parts = containers.map((container) => ({
@@ -104,7 +111,9 @@ export class ContainerEntrances {
     });
     this.#containers = new Map([
       ...needed,
-      ...engine.containers.map((container) => [container.unit, container] as const),
+      ...this.#declared
+        .update(engine.containers, this.#nowMs())
+        .map((container) => [container.unit, container] as const),
     ]);
     for (const unit of this.#removedAtMs.keys())
       if (listed.has(unit) || !this.#containers.has(unit)) this.#removedAtMs.delete(unit);

@@ -1,5 +1,6 @@
 /** What a host remembers about its entrances across a restart, beside the list that it has published (saved-entrances.ts). */
 import { type State, type StateDeclaration, stored } from '../../core/state.js';
+import type { ContainerPorts } from '../../records/entrances/declaration.js';
 import { type Entrance, type EntranceList, isFailing, usualAnswers } from '../../records/entrances/record.js';
 import type { Scheduler } from '../../platform/scheduler.js';
 import { type Inherited, isBroken, type OwnEntrance } from './own-entrance.js';
@@ -13,24 +14,38 @@ export interface SavedPasts {
   readonly fromLoopback: readonly string[];
   /** The entrances that have worked, and that the published list leaves out. */
   readonly unlisted: readonly Past[];
+  readonly containerPorts?: readonly ContainerPorts[];
 }
+
+const tcpPort = stored.object({
+  port: stored.integer,
+  containerPort: stored.integer,
+  address: stored.orNull(stored.text),
+});
 
 export const pastsFile: StateDeclaration<SavedPasts> = {
   name: 'entrance-pasts.json',
   maxBytes: 524_288,
   content: 'usual answers of unlisted entrances',
-  schema: stored.object({
-    isFirstLookDue: stored.boolean,
-    fromLoopback: stored.list(stored.text),
-    unlisted: stored.list(
-      stored.object({
-        name: stored.text,
-        usual: stored.text,
-        hadValidCertificate: stored.boolean,
-        usesTls: stored.boolean,
-      }),
-    ),
-  }),
+  schema: stored.object(
+    {
+      isFirstLookDue: stored.boolean,
+      fromLoopback: stored.list(stored.text),
+      unlisted: stored.list(
+        stored.object({
+          name: stored.text,
+          usual: stored.text,
+          hadValidCertificate: stored.boolean,
+          usesTls: stored.boolean,
+        }),
+      ),
+    },
+    {
+      containerPorts: stored.list(
+        stored.object({ unit: stored.text, settingsId: stored.text, tcpPorts: stored.list(tcpPort) }),
+      ),
+    },
+  ),
 };
 
 /** The node finds its sites within a minute. A site that still fails three minutes later is not merely starting. */
@@ -75,6 +90,10 @@ export class HostMemory {
     });
   }
 
+  get containerPorts(): readonly ContainerPorts[] {
+    return this.#state.loaded?.containerPorts ?? [];
+  }
+
   pastOf(name: string): Inherited | undefined {
     const past = this.#pasts.get(name);
     return past && { ...past, state: 'well', controller: '' };
@@ -85,7 +104,11 @@ export class HostMemory {
   }
 
   /** A host that has never had an entrance writes no file. */
-  save(entrances: readonly OwnEntrance[], listedNames: ReadonlySet<string>): void {
+  save(
+    entrances: readonly OwnEntrance[],
+    listedNames: ReadonlySet<string>,
+    containerPorts: readonly ContainerPorts[] = [],
+  ): void {
     this.#hasEntrances ||= entrances.length > 0;
     if (!this.#hasEntrances) return;
     this.#state.track(() => ({
@@ -96,6 +119,7 @@ export class HostMemory {
         const { usesTls } = request.routeOf(declaration);
         return usual === 'none' || listedNames.has(name) ? [] : { name, usual, hadValidCertificate, usesTls };
       }),
+      containerPorts,
     }));
     void this.#state.save();
   }

@@ -6,7 +6,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { groupBy } from '@starling/contract';
 import type { ValidSettingValues } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
-import type { Declaration, DeclaredSites, EntranceSource, ExpectedPort } from '../../records/entrances/declaration.js';
+import type {
+  ContainerPorts,
+  Declaration,
+  DeclaredSites,
+  EntranceSource,
+  ExpectedPort,
+} from '../../records/entrances/declaration.js';
 import type { Entrance, UnwatchedSite } from '../../records/entrances/record.js';
 import { scanIntervalMs } from '../../platform/machine/machine.js';
 import type { Port } from '../../platform/machine/ports.js';
@@ -64,8 +70,12 @@ export class MachineEntrances implements EntranceSource {
     return this.#sites;
   }
 
-  restore(entrances: readonly Entrance[]): void {
-    this.#containers.restore(entrances);
+  get containerPorts(): readonly ContainerPorts[] {
+    return this.#containers.declaredPorts;
+  }
+
+  restore(entrances: readonly Entrance[], containerPorts: readonly ContainerPorts[] = []): void {
+    this.#containers.restore(entrances, containerPorts);
     this.#requestedPorts = new Set(entrances.map(({ port }) => port));
   }
 

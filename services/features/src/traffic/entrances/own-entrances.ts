@@ -111,7 +111,7 @@ export class OwnEntrances {
     this.#isNewInstallation = saved.loaded?.isNewInstallation;
     this.#list = { scope: source.scope, isNotifying: false, omitted: 0, entrances: [] };
     this.#losses = new SiteLosses(options, saved.loaded?.list.notes?.unwatched ?? [], () => this.#publishSoon());
-    source.restore?.(saved.loaded?.list.entrances ?? []);
+    source.restore?.(saved.loaded?.list.entrances ?? [], options.memory?.containerPorts);
     // An installer may restart a new node before its first measurement, and the next run must not look like an upgrade.
     if (self.isFirstRun === true && saved.loaded === null) this.#remember(true);
     options.memory?.scheduleFirstLook(
@@ -449,7 +449,7 @@ export class OwnEntrances {
     const failingOf = ({ entrances }: EntranceList): string[] =>
       byName(entrances.filter(isFailing)).map(({ name, state }) => `${name} ${state}`);
     publish(entrancesKind, list, { isUrgent: hasOtherNames || !isDeepStrictEqual(failingOf(list), failingOf(before)) });
-    this.#options.memory?.save([...this.#entrances.values()], names);
+    this.#options.memory?.save([...this.#entrances.values()], names, this.#options.source.containerPorts);
     if (haveEqualContent(list, before)) return;
     this.#publishedAtMs = this.#options.clock.now().monotonicMs;
     void saved.save();

@@ -69,7 +69,7 @@ export class PublishedPorts {
   }
 
   /** Forgets the ports of all other containers. */
-  keepOnly(containers: readonly Container[]): void {
+  keepOnly(containers: readonly (Omit<Container, 'imageId'> & Partial<Container>)[]): void {
     const keys = new Set(
       containers.flatMap(({ unit, imageId, tcpPorts }) =>
         tcpPorts.flatMap(({ port }) => [`${unit} ${port}`, `${unit} ${port} ${imageId}`]),
