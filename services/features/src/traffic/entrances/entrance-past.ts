@@ -194,7 +194,11 @@ export class EntrancePast implements Learned {
 }
 
 /** Returns null if the server has failed. */
-function answerOf({ outcome, status, isRedirected }: VisitResult, usual: Entrance['usual']): Answer | null {
+function answerOf(
+  { outcome, status, isRedirected, turnsVisitorsAway }: VisitResult,
+  usual: Entrance['usual'],
+): Answer | null {
+  if (turnsVisitorsAway === true) return null;
   // Some sites have always sent a client without scripts or a session in a circle, or to a page that does not exist.
   const isDeadEnd = outcome === 'bad-redirect' || (isRedirected === true && outcome === 'passed' && status >= 400);
   if (isDeadEnd && status !== 401 && (usual === 'served' || usual === 'none')) return 'served';

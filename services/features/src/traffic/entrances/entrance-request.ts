@@ -17,6 +17,10 @@ const patience = { timeoutMs: 20_000, afterTimeouts: 2, slowMs: entranceTimeoutM
 export interface VisitResult extends ProbeResult {
   /** True if the answer is for another path than the declared path. */
   readonly isRedirected?: boolean;
+  /** The port of a redirect to the same page with HTTPS, if the site declares no TLS. The redirect is not followed. */
+  readonly demandedTlsPort?: number | undefined;
+  /** True if the router's counts show that this answer is an outage (dead-ends.ts). */
+  readonly turnsVisitorsAway?: boolean;
 }
 
 export type Send = (request: ProbeRequest) => Promise<ProbeResult>;
@@ -86,7 +90,10 @@ export class EntranceRequest {
     let { durationMs, certificate } = result;
     for (let count = 0; ; count++) {
       const next = this.#redirectOf(declaration, step, result);
-      if (next === null) return { ...result, durationMs, certificate, isRedirected: step.path !== first.path };
+      if (next === null) {
+        const demandedTlsPort = this.#demandedTlsPortOf(declaration, step, result);
+        return { ...result, durationMs, certificate, isRedirected: step.path !== first.path, demandedTlsPort };
+      }
       if (count === maxRedirects) return { ...result, durationMs, certificate, outcome: 'bad-redirect' };
       // A router's own redirect to TLS says nothing about the backend, so later probes begin with TLS.
       if (count === 0 && next.usesTls && next.path === first.path) this.#needsTls = true;
@@ -143,12 +150,23 @@ export class EntranceRequest {
     return this.#needsSpareName ? other : result;
   }
 
+  #hostOf({ hostName }: Step): string {
+    return hostName ?? (this.#address?.includes(':') === true ? `[${this.#address}]` : this.#address) ?? '';
+  }
+
+  /** Any port other than 443 and the site's plain port may belong to a server that Starling does not know. */
+  #demandedTlsPortOf({ ports }: Declaration, step: Step, { status, location = '' }: ProbeResult): number | undefined {
+    if (ports.https !== undefined || !redirectStatuses.includes(status) || !URL.canParse(location)) return undefined;
+    const { protocol, hostname, port, pathname, search } = new URL(location);
+    if (protocol !== 'https:' || hostname !== this.#hostOf(step) || pathname + search !== step.path) return undefined;
+    return [443, ports.http].find((known) => known === Number(port || 443));
+  }
+
   /** Returns the next request after a redirect within the site, or null after any other answer. */
   #redirectOf(declaration: Declaration, step: Step, { status, location }: ProbeResult): Step | null {
     if (location === undefined || location.length > maxLocationLength || !redirectStatuses.includes(status))
       return null;
-    const address = this.#address?.includes(':') === true ? `[${this.#address}]` : this.#address;
-    const host = step.hostName ?? address ?? '';
+    const host = this.#hostOf(step);
     const base = `${step.usesTls ? 'https' : 'http'}://${host}${step.path}`;
     // Node.js reads headers as Latin-1, but servers send a location with other characters as UTF-8.
     const text = Buffer.from(location, 'latin1').toString();

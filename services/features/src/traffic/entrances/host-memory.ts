@@ -3,6 +3,7 @@ import { type State, type StateDeclaration, stored } from '../../core/state.js';
 import type { ContainerPorts } from '../../records/entrances/declaration.js';
 import { type Entrance, type EntranceList, isFailing, usualAnswers } from '../../records/entrances/record.js';
 import type { Scheduler } from '../../platform/scheduler.js';
+import type { DeadEndOutage } from './dead-ends.js';
 import { type Inherited, isBroken, type OwnEntrance } from './own-entrance.js';
 
 type Past = Pick<Entrance, 'name' | 'usual' | 'hadValidCertificate' | 'usesTls'>;
@@ -15,6 +16,7 @@ export interface SavedPasts {
   /** The entrances that have worked, and that the published list leaves out. */
   readonly unlisted: readonly Past[];
   readonly containerPorts?: readonly ContainerPorts[];
+  readonly deadEnds?: readonly (DeadEndOutage & Pick<Entrance, 'name'>)[];
 }
 
 const tcpPort = stored.object({
@@ -41,6 +43,7 @@ export const pastsFile: StateDeclaration<SavedPasts> = {
       ),
     },
     {
+      deadEnds: stored.list(stored.object({ name: stored.text, usualStatus: stored.integer, sinceMs: stored.time })),
       containerPorts: stored.list(
         stored.object({ unit: stored.text, settingsId: stored.text, tcpPorts: stored.list(tcpPort) }),
       ),
@@ -94,6 +97,10 @@ export class HostMemory {
     return this.#state.loaded?.containerPorts ?? [];
   }
 
+  deadEndOf(name: string): DeadEndOutage | undefined {
+    return this.#state.loaded?.deadEnds?.find((outage) => outage.name === name);
+  }
+
   pastOf(name: string): Inherited | undefined {
     const past = this.#pasts.get(name);
     return past && { ...past, state: 'well', controller: '' };
@@ -120,6 +127,9 @@ export class HostMemory {
         return usual === 'none' || listedNames.has(name) ? [] : { name, usual, hadValidCertificate, usesTls };
       }),
       containerPorts,
+      deadEnds: entrances.flatMap(({ declaration: { name }, deadEnds: { outage } }) =>
+        outage === undefined ? [] : { ...outage, name },
+      ),
     }));
     void this.#state.save();
   }

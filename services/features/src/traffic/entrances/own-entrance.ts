@@ -1,8 +1,10 @@
 /** What a node keeps about one entrance that it requests (own-entrances.ts), and what the node states about it. */
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
+import type { FeatureContext } from '../../core/feature.js';
 import type { Declaration } from '../../records/entrances/declaration.js';
 import { type Entrance, isFailing, type UnwatchedReason, type UnwatchedSite } from '../../records/entrances/record.js';
 import type { Task } from '../../platform/scheduler.js';
+import { type DeadEnds, successesByNetwork } from './dead-ends.js';
 import type { EntrancePast } from './entrance-past.js';
 import type { EntranceRequest, VisitResult } from './entrance-request.js';
 import type { Turn } from './entrance-share.js';
@@ -14,6 +16,7 @@ export interface OwnEntrance {
   past: EntrancePast;
   readonly request: EntranceRequest;
   readonly signs: SecondSigns;
+  readonly deadEnds: DeadEnds;
   turn: Turn;
   followedAtMs: number;
   /** Present while a new defect has not lasted long enough to be published. */
@@ -56,6 +59,21 @@ export function needsNewPast(earlier: Inherited | undefined, declaration: Declar
   return earlier.controller === ''
     ? isInherited && declaration.controller !== ''
     : declaration.skipsController === true;
+}
+
+/** Lets the router's counts decide about an answer of a front page in which the entrance's past sees no failure. */
+export function withDeadEnd(
+  { declaration, past, deadEnds }: OwnEntrance,
+  visit: VisitResult,
+  entrances: ReadonlyMap<string, OwnEntrance>,
+  { network, clock }: Pick<FeatureContext, 'network' | 'clock'>,
+): VisitResult {
+  if (visit.status === 0 || declaration.mayChangeStatus === true || past.failureOf(visit) !== null) return visit;
+  return deadEnds.judge(visit, past, {
+    nowMs: Math.round(clock.now().wallMs),
+    successes: () => successesByNetwork.get(network)?.(declaration.name),
+    hasTlsAt: (port) => [...entrances.values()].some((other) => other.declaration.ports.https === port),
+  });
 }
 
 /** Returns why the requests to an entrance cannot show all harm to its visitors, or undefined if they can. */

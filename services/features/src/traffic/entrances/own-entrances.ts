@@ -23,6 +23,7 @@ import { restartsKind } from '../../records/restarts-record.js';
 import type { Task } from '../../platform/scheduler.js';
 import type { State } from '../../core/state.js';
 import type { Assignment } from '../checks/assignment.js';
+import { DeadEnds } from './dead-ends.js';
 import { allowedOutageMs, checkOfEntrance, entranceIntervalMs, variantLimits } from './entrance-checks.js';
 import { controllerPathOf } from './entrance-findings.js';
 import {
@@ -40,7 +41,15 @@ import { EntranceRequest, type VisitResult } from './entrance-request.js';
 import { delayUntil, EntranceShare, type Turn } from './entrance-share.js';
 import { hostedChecksKind } from '../checks/record.js';
 import type { HostMemory } from './host-memory.js';
-import { describe, gapOf, gapsOf, type Inherited, needsNewPast, type OwnEntrance } from './own-entrance.js';
+import {
+  describe,
+  gapOf,
+  gapsOf,
+  type Inherited,
+  needsNewPast,
+  type OwnEntrance,
+  withDeadEnd,
+} from './own-entrance.js';
 import { barredPauseMs, isKeptOut } from './refusals.js';
 import { replacementTest } from './replacement.js';
 import type { SavedEntrances } from './saved-entrances.js';
@@ -223,7 +232,7 @@ export class OwnEntrances {
     ]);
     const { monotonicMs, wallMs } = this.#options.clock.now();
     const hadOneFailure = past.failuresInARow === 1;
-    const result = past.judge(probed, wallMs, {
+    const result = past.judge(withDeadEnd(entrance, probed, this.#entrances, this.#options), wallMs, {
       // A route that leads nowhere explains the new status, which is then no intent.
       mayChangeStatus: mayChangeStatus && defect === '',
       isBackendRemoved,
@@ -379,6 +388,7 @@ export class OwnEntrances {
       past,
       request,
       signs: new SecondSigns(() => currentViewOf(network), inherited),
+      deadEnds: new DeadEnds(isAtStart ? memory?.deadEndOf(name) : undefined),
       turn,
       followedAtMs: Number.NEGATIVE_INFINITY,
       ...((isAtStart ? memory?.vantageOf(name) : undefined) ?? { isBarred: false, isFromLoopback: false }),

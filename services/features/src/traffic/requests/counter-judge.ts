@@ -14,6 +14,7 @@ import {
   withStep,
 } from './evidence.js';
 import { SteadyRate } from './steady-rate.js';
+import { SuccessWatch } from './successes.js';
 
 /** What a node keeps across a restart. Times are Unix times. */
 export interface JudgeMemory extends Readonly<Record<Sign, EvidenceState>> {
@@ -69,6 +70,7 @@ const rateWeights = { usual: stepMs / 3_600_000, afterLoss: stepMs / 86_400_000 
 export class CounterJudge {
   /** The totals since the start of the node. */
   readonly totals: Counts = noCounts();
+  readonly successes = new SuccessWatch();
   readonly #evidence: Record<Sign, EvidenceState>;
   readonly #steady: Record<Sign, SteadyRate>;
   #hasLearned: boolean;
@@ -156,6 +158,7 @@ export class CounterJudge {
     this.#countedAtMs = Math.round(nowMs);
     this.#steps = [...this.#steps.slice(1 - earlierSteps), { counts, seconds }];
     addCounts(this.totals, counts);
+    this.successes.step(counts, nowMs);
     this.#hasServed = step.isClosed !== true && (this.#hasServed || goodAnswersOf(counts) > 0);
     // The probe forgets a removed backend after half an hour. Its site stays closed until a visitor gets a good answer.
     const isClosed = step.isClosed === true || (step.isUnproven === true && !this.#hasServed);

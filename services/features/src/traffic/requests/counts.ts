@@ -13,6 +13,8 @@ export interface Counts {
   failed: number;
   /** Answers with a status from 400 to 498, or with a status whose meaning is unknown. */
   rejected: number;
+  /** Answers with a status from 300 to 399. Status 304 is left out if the router tells exact statuses. */
+  redirected?: number;
   /** Requests whose visitors stopped waiting, which routers count as status 499. */
   left: number;
   /** The requests whose duration is known, how many of them were slow, and the sum of their durations. */
@@ -79,6 +81,7 @@ export function noCounts(): Counts {
     requests: 0,
     failed: 0,
     rejected: 0,
+    redirected: 0,
     left: 0,
     timed: 0,
     slow: 0,

@@ -160,6 +160,7 @@ export class LogCounter {
       if (isSlow) this.#noteSlowAnswer(site, counts);
     }
     if (status < 400) {
+      if (status >= 300 && status !== 304) counts.redirected = (counts.redirected ?? 0) + 1;
       if (!isSlow && ++this.#goodCount % sampleInterval === 0) this.#sample(this.#reader.client);
     } else if (status < 499) {
       counts.rejected++;

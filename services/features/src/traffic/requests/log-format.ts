@@ -117,7 +117,7 @@ export class LineReader {
   }
 
   /**
-   * Reads a plain line with a status from 200 to 399 in half the time of `read`, but without its client and its exact status.
+   * Reads a plain line with a status 2xx or 304 in half the time of `read`, but without its client and its exact status.
    * Returns false for any other line.
    */
   readGoodAnswer(text: string, start: number, end: number): boolean {
@@ -184,7 +184,7 @@ function isPartOfNumber(code: number): boolean {
 function patternOfGoodAnswer({ field, until, isList }: Step): string {
   const escape = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
   if (isList) return `[^\\n ,]*(?! : )${escape(until)}`;
-  const value = field === 'status' ? '[23]\\d\\d' : `[^\\n\\\\${escape(until.slice(0, 1))}]*`;
+  const value = field === 'status' ? '(?:2\\d\\d|304)' : `[^\\n\\\\${escape(until.slice(0, 1))}]*`;
   return (field === 'host' || field === 'duration' ? `(${value})` : value) + escape(until);
 }
 

@@ -13,7 +13,7 @@ export type Labels = Readonly<Record<string, string | undefined>>;
 export type Role = 'answers' | 'timed-answers' | 'timed' | 'bucket' | 'sum' | 'mean' | 'handled' | 'errors';
 
 /** What a status says about the visitor's answer. Only `good` proves that a visitor was served. */
-export type Outcome = 'good' | 'failed' | 'rejected' | 'left';
+export type Outcome = 'good' | 'redirected' | 'failed' | 'rejected' | 'left';
 
 /** What a series counts. An object without `host`, `backend` and `isOfRouter` stands for all requests. */
 export interface Counted {
@@ -40,7 +40,8 @@ export interface MetricFormat {
 
 /** Takes a status, or its first digit. A series without a status, such as a sum of durations, has no bad answers. */
 function httpOutcome(status: string | undefined): Outcome | null {
-  if (status === undefined || /^[23]/.test(status)) return 'good';
+  if (status === undefined || /^(?:2|304)/.test(status)) return 'good';
+  if (status.startsWith('3')) return 'redirected';
   if (status.startsWith('1')) return null;
   if (status === '499') return 'left';
   return status.startsWith('5') ? 'failed' : 'rejected';

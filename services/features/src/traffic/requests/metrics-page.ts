@@ -160,7 +160,7 @@ export class MetricsPage {
     const { role, format } = metric;
     if (role === 'answers' || role === 'timed-answers') {
       counts.requests += increase;
-      if (outcome !== null && outcome !== 'good') counts[outcome] += increase;
+      if (outcome !== null && outcome !== 'good') counts[outcome] = (counts[outcome] ?? 0) + increase;
     }
     if (role === 'timed' || role === 'timed-answers') counts.timed += increase;
     else if (role === 'sum') counts.durationMs += increase * format.unitMs;

@@ -36,6 +36,7 @@ import {
   requestCountsKind,
 } from '../../records/request-counts.js';
 import { entranceSettings } from '../checks/node.js';
+import { successesByNetwork } from '../entrances/dead-ends.js';
 import { KnownSites } from './attribution.js';
 import { stepMs } from './counts.js';
 import { requestFindings, requestGraph } from './findings.js';
@@ -110,6 +111,9 @@ export const requestsFeature: Feature<typeof settings> = {
     if (!requests || (finder === null && requestsFrom === null)) return hooks;
     const own = (counting = new Counting(context, scope, finder, await context.state(requestsFile)));
     const usualOf = scope === hostScope ? undefined : await openUsualShares(context, scope);
+    // A node of a cluster counts only the requests of its own pods, which says too little about a site.
+    if (scope === hostScope)
+      successesByNetwork.set(context.network, (site) => own.counters.successesOf(site, context.clock.now().wallMs));
     context.scheduler.every(stepMs, () => own.step(usualOf));
     return {
       ...hooks,

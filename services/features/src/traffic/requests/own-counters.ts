@@ -6,6 +6,7 @@ import {
   type PlacedCounter,
   type RequestCounts,
 } from '../../records/request-counts.js';
+import type { Successes } from '../entrances/dead-ends.js';
 import type { Attribution, KnownSites } from './attribution.js';
 import { CounterJudge } from './counter-judge.js';
 import { addCounts, type Counter, noCounts, stepMs } from './counts.js';
@@ -13,6 +14,7 @@ import { OwnFailures } from './own-failures.js';
 import type { Router } from './router.js';
 import type { SavedCounter } from './saved-counters.js';
 import { nextServedSpan, type ServedSpan } from './served-span.js';
+import { combineSuccesses } from './successes.js';
 import type { UsualOf } from './usual-shares.js';
 
 export interface OwnCounter extends Attribution, ServedSpan {
@@ -63,6 +65,12 @@ export class OwnCounters {
 
   get saved(): SavedCounter[] {
     return [...this.#counters].map(([key, { judge, ...counter }]) => ({ key, ...counter, memory: judge.memory }));
+  }
+
+  successesOf(site: string, nowMs: number): Successes {
+    return combineSuccesses(
+      this.all.flatMap(({ sites, judge }) => (sites.includes(site) ? judge.successes.at(nowMs) : [])),
+    );
   }
 
   step(readings: readonly RouterCounts[], step: CountingStep): void {
