@@ -174,3 +174,14 @@ it.each([
 ])('if %i in 100 requests fail from the start, an alarm opens: %s', (failed, hasAlarm) => {
   expect(learnedSite({ requests: 100, failed }).run(1).alarm !== null).toBe(hasAlarm);
 });
+
+it.each([
+  [0.3, false],
+  [0.99, true],
+])('with the inherited share %s, failures of 30 in 100 requests open an alarm: %s', (failed, hasAlarm) => {
+  const judge = CounterJudge.inheriting({ failed, left: 0, slow: 0 });
+  const counts = { ...noCounts(), requests: 100, failed: 30 };
+  for (let step = 1; step <= 6; step++)
+    judge.step({ counts, seconds: 30, nowMs: step * stepMs, isProbeFailing: false, criticalShare: 0.5 });
+  expect(judge.alarm !== null).toBe(hasAlarm);
+});

@@ -104,6 +104,8 @@ export class CounterJudge {
   /** A router that starts on another machine during a fault must not learn that fault as usual. */
   static inheriting(usual: CountedRequests['usual']): CounterJudge {
     const judge = new CounterJudge();
+    // The share of an outage would hide nearly every later fault, so the counter learns anew.
+    if (Math.max(usual.failed, usual.left) >= outageShare) return judge;
     const requests = 10 * learning.requests;
     for (const sign of signs)
       judge.#evidence[sign] = withLearned(noEvidence, { requests, bad: requests * usual[sign] });
