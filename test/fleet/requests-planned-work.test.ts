@@ -16,8 +16,8 @@ async function textsAfter(fleet: Fleet, duration: Duration): Promise<string[]> {
   return fleet.takeTexts();
 }
 
-/** Starts an nginx whose two sites share a log. The probes of the sites in `down` get the status 502. */
-async function startSharedLog(policy = {}) {
+/** Starts an nginx whose two sites share a log. The probes of the sites in `down` get the answer `failure`. */
+async function startSharedLog(policy = {}, failure: { status: number; retryAfter?: string } = { status: 502 }) {
   const shop: SiteTraffic = { perSecond: 3 };
   const blog: SiteTraffic = { perSecond: 1 };
   const down = new Set<string>();
@@ -30,7 +30,7 @@ async function startSharedLog(policy = {}) {
         probe: async (request) => {
           const result = await base.probes.probe(request);
           return down.has(request.headers?.['host'] ?? '')
-            ? { ...result, outcome: 'wrong-status', status: 502 }
+            ? { ...result, outcome: 'wrong-status', ...failure }
             : result;
         },
       },
@@ -82,6 +82,17 @@ it('failures in a shared log are told if they outlast the silenced outage', asyn
   blog.brokenShare = 0.8;
   setShopDown(false);
   expect((await textsAfter(fleet, '8m')).join()).toMatch(/requests to .* are failing/);
+});
+
+it('a site is listed as a gap while it shares its log with a site in maintenance', async () => {
+  const { fleet, setShopDown } = await startSharedLog({}, { status: 503, retryAfter: '1800' });
+  const gap = expect.objectContaining({ text: 'a closed site shares the counter of blog.example', state: 'open' });
+  setShopDown(true);
+  await fleet.run('2m');
+  expect((await fleet.api('getCoverage')).gaps).toContainEqual(gap);
+  setShopDown(false);
+  await fleet.run('2m');
+  expect((await fleet.api('getCoverage')).gaps).not.toContainEqual(gap);
 });
 
 it('an old muted outage hides no later fault of the sites that share its log', async () => {

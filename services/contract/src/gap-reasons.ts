@@ -137,6 +137,11 @@ const table = {
     remedy:
       'After a rotation, let the server reopen its log, as with `nginx -s reopen`. Otherwise let the router log or count the requests to the site (docs/detect/requests.md).',
   },
+  'requests-shared': {
+    class: 'obstacle',
+    text: 'its requests are counted together with a closed site',
+    remedy: 'Let the router count each site apart, as with an `access_log` for each site (docs/detect/requests.md).',
+  },
   'no-machine-access': {
     class: 'obstacle',
     text: 'no access to the machines',

@@ -50,7 +50,7 @@ import { RouterReaders } from './router-readers.js';
 import { requestsFile, type SavedCounter } from './saved-counters.js';
 import { addRequestMetrics, RequestSeries } from './series.js';
 import type { SourcePlan } from './sources.js';
-import { UncountedSites } from './uncounted-sites.js';
+import { describeSitesBesideClosed, UncountedSites } from './uncounted-sites.js';
 import { openUsualShares, type UsualOf } from './usual-shares.js';
 import { derived } from '../../records/derived.js';
 
@@ -211,6 +211,7 @@ class Counting {
       'limit',
     );
     noteBlindSpot(context, uncountedSubject, this.#uncounted.step(readings, sites, all, others), 'requests-uncounted');
+    noteBlindSpot(context, 'failing requests of some sites', describeSitesBesideClosed(all, sites), 'requests-shared');
     // A node that has never had a counter publishes and saves nothing.
     if (all.length === 0 && this.#savedAtMs === undefined) return;
     this.series.update(all, nowMs);

@@ -31,3 +31,11 @@ export class UncountedSites {
     return `no metric counts ${first}${rest.length > 0 ? ` and ${rest.length} more` : ''}`;
   }
 }
+
+/** A counter with a closed site opens no alarm. Returns the gap of its other sites in words, or null if there are none. */
+export function describeSitesBesideClosed(counters: readonly Attribution[], known: KnownSites): string | null {
+  const shared = counters.flatMap(({ sites }) => (sites.some((site) => known.isClosed(site)) ? sites : []));
+  const [first, ...rest] = [...new Set(shared)].filter((site) => !known.isClosed(site)).sort();
+  if (first === undefined) return null;
+  return `a closed site shares the counter of ${first}${rest.length > 0 ? ` and ${rest.length} more` : ''}`;
+}
