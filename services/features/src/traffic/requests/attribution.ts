@@ -142,9 +142,12 @@ export class KnownSites {
     return this.#untagged.has(site);
   }
 
-  /** Returns null for a counter that must be left out. */
-  attribute(router: Router, label: CounterLabel): Attribution | null {
-    const attribution = this.#attribute(router, label);
+  /**
+   * Returns null for a counter that must be left out.
+   * @param namesakes the other routers of the machine that have a counter with the same label
+   */
+  attribute(router: Router, label: CounterLabel, namesakes: readonly Router[] = []): Attribution | null {
+    const attribution = this.#attribute(router, label, namesakes);
     if (attribution === null || this.#checkByInnerProbe.size === 0) return attribution;
     return { ...attribution, sites: [...new Set(attribution.sites.map((site) => this.#publicNameOf(site)))] };
   }
@@ -154,9 +157,14 @@ export class KnownSites {
     return this.#checkByInnerProbe.get(site) ?? site;
   }
 
-  #attribute(router: Router, { hosts, backend, isOfRouter }: CounterLabel): Attribution | null {
+  #attribute(
+    router: Router,
+    { hosts, backend, isOfRouter }: CounterLabel,
+    namesakes: readonly Router[] = [],
+  ): Attribution | null {
     if (isOfRouter === true) return { name: `the router ${router.name}`, sites: [], isOfRouter };
-    if (backend !== undefined) return router.isPod ? this.#ofService(backend) : this.#ofBackend(router, backend);
+    if (backend !== undefined)
+      return router.isPod ? this.#ofService(backend) : this.#ofBackend(router, backend, namesakes);
     if (router.countedName !== undefined)
       return { name: router.countedName, sites: this.has(router.countedName) ? [router.countedName] : [] };
     if (hosts !== undefined) return this.#ofHosts(router, hosts);
@@ -196,7 +204,7 @@ export class KnownSites {
   }
 
   /** Without labels of containers, nothing says which host names lead to a backend. The backend then keeps its own name. */
-  #ofBackend(router: Router, label: string): Attribution | null {
+  #ofBackend(router: Router, label: string, namesakes: readonly Router[]): Attribution | null {
     const container = label.endsWith('@docker')
       ? this.#surroundings.containers.find((one) => counterNamesOf(one).includes(dashed(label.toLowerCase())))
       : undefined;
@@ -209,11 +217,23 @@ export class KnownSites {
       (entrance) => isBare(entrance) || isPublishedPort(entrance, router),
     );
     const sites = [...atPorts, ...this.#checksAt(router)];
-    // Counters of one name make one finding, and the routers of two Compose projects may both have a backend `web`.
-    const project = this.#surroundings.containers.find(({ unit }) => unit === router.unit)?.project ?? '';
+    const prefix = this.#backendPrefixOf(router, namesakes);
     const service = withoutProvider(label);
-    const backend = project === '' || label.endsWith('@docker') ? service : `${project}/${service}`;
+    const backend = prefix === '' || label.endsWith('@docker') ? service : `${prefix}/${service}`;
     return { name: withoutAddresses(backend), sites: sites.map(({ name }) => name) };
+  }
+
+  /**
+   * Counters of one name make one finding, and two routers may both have a backend `web`. Outside Compose, only such a clash
+   * adds the container's name, because mutes and series use the plain name. The tasks of Swarm are replicas of one router.
+   */
+  #backendPrefixOf(router: Router, namesakes: readonly Router[]): string {
+    const containerOf = ({ unit }: Router): ListedContainer | undefined =>
+      this.#surroundings.containers.find((container) => container.unit === unit);
+    const container = containerOf(router);
+    if (container === undefined) return '';
+    if (container.project !== '' || container.isTransient) return container.project;
+    return namesakes.some((other) => (containerOf(other)?.project ?? '') === '') ? router.name : '';
   }
 
   /** A label is the name of a Service, or a name that the reader of a route has computed. */

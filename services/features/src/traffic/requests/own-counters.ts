@@ -80,10 +80,14 @@ export class OwnCounters {
     const read = readings.flatMap(({ router, counters, seconds }) =>
       this.#withExcusedFailures(router, counters, step.sites).map((counter) => ({ router, counter, seconds })),
     );
+    const routers = readings.map(({ router }) => router);
     this.isOverfull = false;
     for (const [key, ofKey] of groupBy(read, ({ router, counter }) => `${router.name} ${counter.key}`)) {
       const [{ router, counter, seconds }] = ofKey;
-      const attribution = step.sites.attribute(router, counter);
+      const namesakes = routers.filter(
+        ({ name }) => name !== router.name && this.#counters.has(`${name} ${counter.key}`),
+      );
+      const attribution = step.sites.attribute(router, counter, namesakes);
       if (attribution === null) continue;
       const known = this.#counters.get(key);
       if (known === undefined && this.#counters.size >= maxCounters) {

@@ -6,9 +6,10 @@ import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
 import { type Entrance, entrancesKind } from '../../records/entrances/record.js';
 import { httpRoute, ingress, metadataOf, service, sitesOf } from '../entrances/cluster.fixture.js';
 import { KnownSites } from './attribution.js';
-import type { CounterLabel } from './counts.js';
+import { type CounterLabel, noCounts, stepMs } from './counts.js';
 import { MachineRouters } from './machine-routers.js';
 import { readNamedSources } from './named-sources.js';
+import { OwnCounters } from './own-counters.js';
 import { areMostlyUsual } from './refused-probes.js';
 import type { Router } from './router.js';
 
@@ -229,4 +230,20 @@ it('the backends of the routers of two Compose projects stay apart, each with th
   ]);
   const ofDefaultSites = routers.map((router) => known.attribute(router, { hosts: [''] })?.sites);
   expect(ofDefaultSites).toEqual([['blog-proxy:8001'], ['shop-proxy:8002']]);
+});
+
+it('the backends of two routers outside Compose get the names of their containers only if their names clash', () => {
+  const containers = ['blog', 'shop'].map((name) => ({ name, unit: `container ${name}`, project: '', ports: [] }));
+  const view = finderViewOf({ asOf: { node: 'a' }, nodes: [], record: () => undefined } as never);
+  const sites = new KnownSites({ view, scope: '', checks: [], failingChecks: [], containers } as never);
+  const counterOf = (backend: string) => ({ key: backend, backend, counts: noCounts(), slowAfterMs: 0 });
+  const readings = containers.map((container) => ({
+    router: container as unknown as Router,
+    counters: ['web', `${container.name}-api`].map(counterOf),
+    seconds: 30,
+  }));
+  const counters = new OwnCounters([]);
+  for (const nowMs of [stepMs, 2 * stepMs])
+    counters.step(readings, { nowMs, sites, criticalShare: 0.5, others: () => [] });
+  expect(counters.all.map(({ name }) => name)).toEqual(['blog/web', 'blog-api', 'shop/web', 'shop-api']);
 });
