@@ -38,6 +38,7 @@ interface Situation {
 const confirmationMs = 50_000;
 /** A new answer becomes the usual answer if the successes have not ceased within this time. */
 const acceptanceMs = 150_000;
+const uncounted: Successes = { lastAtMs: 0, haveCeased: false };
 
 export class DeadEnds {
   outage: DeadEndOutage | undefined;
@@ -55,7 +56,7 @@ export class DeadEnds {
     const usualStatus = this.outage?.usualStatus ?? this.#usual?.status ?? status;
     if (status === usualStatus || !isDeadEnd(visit, situation)) return this.#accept(visit, past.usual, nowMs);
     const sinceMs = this.outage?.sinceMs ?? (this.#changedAtMs ??= nowMs);
-    const { lastAtMs = 0, haveCeased = false } = situation.successes() ?? {};
+    const { lastAtMs, haveCeased } = situation.successes() ?? uncounted;
     if (lastAtMs > sinceMs + 2 * stepMs) return this.#accept(visit, past.usual, nowMs);
     if (this.outage === undefined) {
       if (this.#usual === undefined || nowMs - sinceMs > acceptanceMs) return this.#accept(visit, past.usual, nowMs);
