@@ -18,7 +18,12 @@ it.each(Object.entries(faults))(
 
     fault.plant(fleet);
     await fleet.run('12m');
-    const firstLines = fleet.messages.map(({ text }) => text.split('\n')[0]);
+    const { messages } = fleet;
+    // An administrator may add the check `home` during the outage. That check is new harm, and so updates the incident once.
+    const update = messages.find(
+      ({ text }) => fault.message.test(text) && /More is affected now\n.*\bhome\b/.test(text),
+    );
+    const firstLines = messages.filter((message) => message !== update).map(({ text }) => text.split('\n')[0]);
     expect(firstLines, administration.describe()).toEqual([expect.stringMatching(fault.message)]);
   },
 );

@@ -84,7 +84,9 @@ export function checkGraph(
       const verdict = verdictOf(subject);
       if (verdict === undefined) return undefined;
       const place = subject.node === '' ? undefined : placeOf(verdict, subject.node);
-      return workedAtMs(verdict.check, place === undefined ? verdict.places : [place], view);
+      const ownMs = workedAtMs(verdict.check, place === undefined ? verdict.places : [place], view);
+      if (ownMs === undefined || !isDownWithoutPass(verdict, view)) return ownMs;
+      return Math.min(ownMs, serverWorkedAtMs(verdict.check, verdictsOf(), view));
     },
     ...probeHistoryPart(verdictOf, view, timelines),
     subjects,
@@ -98,6 +100,23 @@ export function checkGraph(
         );
       }),
   };
+}
+
+/** Such a check may have been added during the outage, and its first failure then does not show when the outage began. */
+function isDownWithoutPass({ check, state, places }: CheckVerdict, view: FinderView): boolean {
+  const hasPassed = (place: CheckPlace): boolean =>
+    place.state === 'up' || findEntry(view.record(lastPassesKind, place.node.id) ?? [], check) !== undefined;
+  return state === 'down' && check.entrance === undefined && !check.isOnEachNode && !places.some(hasPassed);
+}
+
+/** Returns when the other checks of a check's server last passed, or infinity unless such checks exist and all fail. */
+function serverWorkedAtMs(own: ServiceCheck, verdicts: readonly CheckVerdict[], view: FinderView): number {
+  const serverOf = ({ target, headers }: ServiceCheck): string => [target.host, target.port, headers?.['host']].join();
+  const timesMs = verdicts
+    .filter((verdict) => verdict.check.entrance === undefined && serverOf(verdict.check) === serverOf(own))
+    .filter((verdict) => !isDownWithoutPass(verdict, view))
+    .map(({ check, places }) => workedAtMs(check, places, view) ?? Number.POSITIVE_INFINITY);
+  return timesMs.length === 0 ? Number.POSITIVE_INFINITY : Math.max(...timesMs);
 }
 
 /** Returns when a failing check last passed, or infinity while the check proves that its service works. */
