@@ -82,3 +82,12 @@ it('a sentence says "because" only once', () => {
     'shop is down, because db is missing: it stopped answering, since 14:20',
   ]);
 });
+
+it.each([
+  ['check//api', ['fault', 'wait']],
+  ['port/db/6379', ['wait', 'fault']],
+])('an unhealthy container ranks before a wait only if the waiting service needs it: %s', (about, types) => {
+  const leads = [{ ...leadOfType('wait'), about }];
+  const unhealthy = findingOf('container-unhealthy', 'port/db/5432', 'db', 'unhealthy', { leads });
+  expect(incidentOf(unhealthy).leads?.map(({ type }) => type)).toEqual(types);
+});

@@ -45,11 +45,17 @@ const maxLeads = 12;
 const maxCompared = 12;
 const maxSubjectsBelow = 200;
 
-export function rankLeads(leads: readonly Lead[], ownLead?: Lead): Lead[] {
+/** @param waitsForOwn tells whether a lead is a wait for the service of the leading finding, which then ranks first */
+export function rankLeads(
+  leads: readonly Lead[],
+  ownLead?: Lead,
+  waitsForOwn: (lead: Lead) => boolean = () => false,
+): Lead[] {
   const ranked = leadTypes.flatMap((type) => leads.filter((lead) => lead.type === type));
   // The leading finding is an alert itself, and the first command is about it, so a message always names that finding.
   const index = ownLead === undefined ? -1 : ranked.indexOf(ownLead);
-  if (index >= maxLeadsInMessage) ranked.splice(maxLeadsInMessage - 1, 0, ...ranked.splice(index, 1));
+  const place = ranked.findIndex((lead, rank) => rank === maxLeadsInMessage - 1 || waitsForOwn(lead));
+  if (place !== -1 && place < index) ranked.splice(place, 0, ...ranked.splice(index, 1));
   return ranked.slice(0, maxLeads);
 }
 
@@ -119,9 +125,16 @@ export function withHarmsAndLeads(findings: readonly Finding[], graph: Graph): r
     const leads = rankLeads(
       [...new Set([...observed, ownLead ?? [], relatedLeadsOf(finding, findByKey)].flat())],
       ownLead,
+      (lead) => isWaitFor(finding, lead, graph),
     );
     return { ...finding, ...(harm && { harm }), ...(leads.length > 0 && { leads }) };
   });
+}
+
+/** Every caller of an unhealthy service waits, so such a wait says less than the finding about that service. */
+function isWaitFor({ cause, about = '' }: Finding, lead: Lead, graph: Graph): boolean {
+  if (lead.type !== 'wait' || kindOf(cause).leadType !== 'fault') return false;
+  return graph.reachableFrom([lead.about ?? ''], maxSubjectsBelow).has(about);
 }
 
 /** Returns true for a failing check or job, which says that something is wrong and not why. */
