@@ -70,7 +70,7 @@ it.runIf(canRun)(
     await machines.run('web-2', 'systemctl kill -s USR2 shop');
     const readMessages = async () => (await machines.try('laptop', 'cat messages')).stdout || null;
     const message = JSON.parse(await eventually('a message arrives', readMessages, deadlineMs, 1_000));
-    expect(message.title).toMatch(/shop on web-2 is down/);
+    expect(message.title).toMatch(/shop on web-2 failed \(exit code 1\)/);
 
     const executablePath = join(scratch, 'browser');
     const inNetwork = `nsenter --net=${machines.rootOf('laptop')}/proc/1/ns/net`;
