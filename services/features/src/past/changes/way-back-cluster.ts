@@ -17,7 +17,10 @@ export function wayBackInCluster(
   probes: GoodProbes,
 ): WayBack | undefined {
   const { type, subject, atMs, declared, revisions = [] } = change;
-  const steps = changes.filter((other) => other.type === type && other.declared?.kind === declared?.kind);
+  // An earlier rollout may have lost its details, and so its kind.
+  const steps = changes.filter(
+    (other) => other.type === type && (type === 'rollout' || other.declared?.kind === declared?.kind),
+  );
   if (type === 'stopped' && changes.some((other) => other.type === 'scaled' && other.atMs > atMs)) return undefined;
   const earlier = type === 'rollout' ? revisions.filter(({ untilMs }) => untilMs <= atMs + toleranceMs) : [];
   const good = earlier.filter(({ sinceMs, untilMs }) => probes.passedBetween(sinceMs, untilMs)).at(-1);

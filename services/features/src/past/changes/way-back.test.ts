@@ -66,6 +66,18 @@ it('a history comes with the time of the last good probe, and says if that probe
   ]);
 });
 
+it('a history names the rollout of the last good probe, although a later rollout has replaced its report', () => {
+  const ofHelm = { undo: 'helm', argument: 'blog' } as const;
+  const reports = [
+    reportOf('changed', 12, ofHelm),
+    fact('blog/web', 'ran', 'id', minuteMs),
+    reportOf('replaced', 10, ofHelm),
+  ];
+  expect(wayBackAfter(reports)?.note).toBe(
+    'The last good probe was at 00:10:05 UTC, during the change of 00:10:00 UTC.',
+  );
+});
+
 it('a scaling without a manager has an unknown author, and no way back once the workload has been scaled again', () => {
   const stop = reportOf('changed', 11, { type: 'stopped', undo: 'scale', argument: '2', manager: '' });
   expect(wayBackAfter([stop])?.note).toMatch(/^The author of the change is unknown/);
