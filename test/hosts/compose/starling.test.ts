@@ -12,7 +12,8 @@ import { buildImages } from './images.js';
 import { makeShopImage, Shop } from './shop.js';
 
 const root = join(import.meta.dirname, '..', '..', '..');
-const starling = `"${process.execPath}" "${root}/services/cli/bin/starling.mjs"`;
+const program = join(root, 'services', 'cli', 'bin', 'starling.mjs');
+const starling = `"${process.execPath}" "${program}"`;
 
 /** The nodes also report the faults of the real machine, so the status alone would not always have the scope. */
 const askGateway = 'curl -s 127.0.0.1:8080/v1/scope || true; docker compose exec -T ui starling status 2>&1 || true';
@@ -106,7 +107,7 @@ it('runs a node and the web UI with an invitation, and names a killed container 
     ${starling} invite nas --dir operator --page > nas.invitation
     docker compose run --rm -T join < nas.invitation
     docker compose up -d`);
-  site.unit(1, 'seed', [...starling.split(' '), 'node', '--dir', join(engine.folder, 'seed')]).start();
+  site.unit(1, 'seed', [process.execPath, program, 'node', '--dir', join(engine.folder, 'seed')]).start();
   let status = '';
   const untilStatus = (wanted: RegExp) =>
     eventually(
