@@ -61,7 +61,10 @@ describe.runIf(canMakeNamespaces).concurrent('a network of real nodes', () => {
       await sleep(lateMessageMs);
       test
         .expect(lan.messages)
-        .toEqual([test.expect.stringMatching(/host-1 is missing/), test.expect.stringMatching(/forgotten: host-1\b/)]);
+        .toEqual([
+          test.expect.stringMatching(/host-1 is missing/),
+          test.expect.stringMatching(/^No longer watched: host-1 was removed/),
+        ]);
 
       const [first, second] = hosts as Three;
       // The exit code says that the node of 0.4.0 keeps its seeds.
