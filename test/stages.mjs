@@ -328,10 +328,11 @@ export const stages = [
     cluster: twoMachines,
     needsOwnCluster: true,
     steps: [
-      {
-        env: { STARLING_TEST_VARIANTS: 'shared,files,existing-secret,cluster-issuer,restricted,template' },
+      // More installations at once overload two cores.
+      ...['shared,files', 'existing-secret,cluster-issuer', 'restricted,template'].map((names) => ({
+        env: { STARLING_TEST_VARIANTS: names },
         files: [variants],
-      },
+      })),
       { files: [`${kubernetes}/way-back.test.ts`] },
       { files: [`${kubernetes}/disruptions.test.ts`] },
     ],
