@@ -107,7 +107,7 @@ const harmlessChanges = [
   ['a night in which only a scanner calls', { perSecond: 0, scannerPerSecond: 1 }],
 ] as const;
 
-it.runIf(runsEverything).each(harmlessChanges)(
+it.each(runsEverything ? harmlessChanges : harmlessChanges.slice(0, 1))(
   '%s sends no message, and neither does a later lull',
   async (_, change) => {
     const { fleet, site } = await startSite('nginx', 400);
