@@ -9,8 +9,8 @@ const intervalMs = 30_000;
 const isRevocationsResponse = compileValidator(schemas.revocationsResponse);
 
 /**
- * The last list of the designated node stays in force while that node does not answer. Until its first answer, the other
- * targets are asked instead. Returns a function that stops the polling.
+ * The last list of the designated node stays in force while that node does not answer. If that node is unreachable
+ * before its first list, the other targets are asked instead. Returns a function that stops the polling.
  */
 export function followRevocations(targets: Targets, random: () => number): () => void {
   let hasDesignatedAnswered = false;
@@ -24,7 +24,7 @@ export function followRevocations(targets: Targets, random: () => number): () =>
     const keyIds = await readRevokedKeys(targets.designated);
     hasDesignatedAnswered ||= keyIds !== null;
     if (keyIds !== null) targets.setRevokedKeys([...keyIds]);
-    else if (!hasDesignatedAnswered) await askOthers();
+    else if (!hasDesignatedAnswered && targets.designated.upstream.state !== 'up') await askOthers();
   };
   void poll();
   const timer = setInterval(() => {
