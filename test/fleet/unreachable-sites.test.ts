@@ -38,8 +38,8 @@ it('a declared port that is no longer published is an outage, which outlasts a r
   await expectTexts(fleet, '7m');
   engine.publishesPorts = true;
   engine.takeDown()();
-  // The wording depends on whether the probe or the scan of the ports sees the recovery first.
-  await expectTexts(fleet, '2m', /^(?:Resolved|Nothing is affected any more): /);
+  // The probe sees the recovery before the scan of the ports does, which must not make the message call the port closed.
+  await expectTexts(fleet, '2m', /^Resolved: shop\/proxy on nas runs again after 10 min/);
   expect(fleet.sentences().join()).not.toContain('8080');
 });
 

@@ -22,7 +22,10 @@ import { type KeyChange, keyOf, problemIdOf, type ToldCounts } from './told-coun
 
 /** Another node may see a problem, and notify about it, earlier than this node. This is the largest expected lead. */
 export const maxLagMs = 300_000;
-/** A probe sees a repair up to this long before the repaired machine does, so the end of a muted cause waits for that word. */
+/**
+ * A probe sees a repair up to this long before the repaired machine does. The message that a cause lasts without harm waits
+ * for this time, so that it does not call a repaired service down.
+ */
 const repairNoticeMs = 60_000;
 
 const comparedCounters = [
@@ -177,7 +180,7 @@ export class ProblemNews {
 
   get endDelayMs(): number {
     const { state, end } = this.problem;
-    if (state === 'firing' && this.#isMuted) return repairNoticeMs;
+    if (this.pending?.reason === 'harmless') return repairNoticeMs;
     return state === 'inhibited' || end?.outcome === 'resolved' ? this.flapping.endDelayMs : 0;
   }
 
