@@ -218,6 +218,20 @@ describe('on hosts', () => {
     await expectTexts(fleet, '2m', /^Resolved/);
   });
 
+  it('a web server that crashes in its first minutes is down, and a web server that is stopped then sends nothing', async () => {
+    const machines = ['web-1', 'web-2'].map((name) => ({ name, isSender: true }));
+    const fleet = await Fleet.start({ machines, settings: notifying, warmUp: '1m' });
+    for (const machine of fleet.machines) machine.install(nginx).start();
+    await expectTexts(fleet, '150s');
+    fleet.machine('web-1').service('nginx').kill();
+    fleet.machine('web-2').service('nginx').stop();
+    await expectTexts(fleet, '3m', /^Critical: (?!.*web-2)the site web-1:80 is down, because nginx/s);
+    fleet.machine('web-1').node.restart();
+    await expectTexts(fleet, '5m');
+    fleet.machine('web-1').service('nginx').start();
+    await expectTexts(fleet, '2m', /^Resolved/);
+  });
+
   it('an application that Apache serves below a path is an entrance', async () => {
     const prepare = ({ files }: Machine): void => {
       files.write('/etc/apache2/apache2.conf', 'Listen 80\nIncludeOptional conf-enabled/*.conf\n');

@@ -59,6 +59,8 @@ export interface Traits {
 export interface Sighting {
   readonly name: string;
   readonly earnMs: number;
+  /** True if a site has worked at this port. A failure of the port's unit then counts before `earnMs` has passed. */
+  readonly servesSite?: boolean;
   readonly traits?: Traits;
   /**
    * The fault of a port or mount that exists but does not work, such as a port that accepts no connections. Null if it
@@ -123,6 +125,8 @@ export class Ledger {
   readonly #absentSinceMs = new WeakMap<Entry, number>();
   readonly #verdicts = new WeakMap<Entry, AbsenceVerdict>();
   readonly #scannedAtMs = new Map<ExpectationKind, number>();
+  /** The ports that are expected only because they serve a site, and have not yet existed for their `earnMs`. */
+  readonly #provisional = new WeakSet<Entry>();
 
   constructor(bootId: string, saved: SavedLedger | null) {
     this.#bootId = bootId;
@@ -184,7 +188,12 @@ export class Ledger {
       }
     }
     for (const entry of unseen.values()) if (!this.#absentSinceMs.has(entry)) this.#absentSinceMs.set(entry, nowMs);
-    for (const entry of unseen.values()) this.#noteAbsence(entry, verdicts.get(entry.name) ?? 'unexplained', nowMs);
+    for (const entry of unseen.values()) {
+      const verdict = verdicts.get(entry.name) ?? 'unexplained';
+      // People often stop a web server that a package has just started, so only a failure keeps a new port expected.
+      if (this.#provisional.delete(entry) && verdict !== 'failed') entry.state = 'new';
+      this.#noteAbsence(entry, verdict, nowMs);
+    }
     this.#kinds.add(kind);
     this.#scannedAtMs.set(kind, nowMs);
   }
@@ -238,10 +247,13 @@ export class Ledger {
     entry.bestLevel = Math.max(entry.bestLevel, sighting.level ?? 0);
     if (entry.state === 'retired') return;
     if (entry.presentMs < sighting.earnMs) entry.presentMs += Math.round(elapsedMs);
-    if (entry.state === 'new') {
-      // A new item is monitored only after it has existed for a while. A mount with I/O errors is reported at once.
-      const isBrokenMount = entry.kind === 'mount' && typeof sighting.fault === 'string';
-      if (entry.presentMs < sighting.earnMs && !isBrokenMount) return;
+    // A new item is monitored only after it has existed for a while. A mount with I/O errors is reported at once.
+    const isBrokenMount = entry.kind === 'mount' && typeof sighting.fault === 'string';
+    if (entry.presentMs >= sighting.earnMs || isBrokenMount) {
+      this.#provisional.delete(entry);
+    } else if (entry.state === 'new') {
+      if (sighting.servesSite !== true) return;
+      this.#provisional.add(entry);
     }
     if (sighting.fault === undefined && entry.state === 'failing') return;
     entry.fault = sighting.fault ?? '';

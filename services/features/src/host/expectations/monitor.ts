@@ -32,6 +32,7 @@ export interface ExpectationOptions {
   readonly clientFaultOf?: PortOptions['clientFaultOf'];
   readonly isJudgedAsClosed?: PortOptions['isJudgedAsClosed'];
   readonly checkedPorts?: PortOptions['checkedPorts'];
+  readonly servesSite?: PortOptions['servesSite'];
   readonly resolvers: Observer;
 }
 
@@ -110,6 +111,7 @@ export class ExpectationMonitor {
         clientFaultOf: options.clientFaultOf,
         isJudgedAsClosed: options.isJudgedAsClosed,
         checkedPorts: options.checkedPorts,
+        servesSite: options.servesSite,
       }),
       new MountObserver(machine),
       routeObserver(machine),

@@ -18,6 +18,7 @@ import { consumerSettings, expectationSettings, graceSettings, watchedParts } fr
 import { probeSettings } from '../../platform/probes/settings.js';
 import type { Task } from '../../platform/scheduler.js';
 import type { State } from '../../core/state.js';
+import { entrancesKind, hostScope } from '../../records/entrances/record.js';
 import { clientFaultOf, servedPortsKind } from '../../records/served-ports.js';
 import { isOverloaded } from '../../core/verdicts/overload.js';
 import { containerStops } from './endings.js';
@@ -114,6 +115,12 @@ function checkedPortsOf({ graph, policy, self }: Context): Set<string> {
   return new Set(targets.flatMap(({ type, node, name }) => (type === 'port' && node === self.id ? name : [])));
 }
 
+function servesSite({ network, self }: Context, port: string): boolean {
+  const list = network.record(entrancesKind, self.id);
+  if (list?.scope !== hostScope) return false;
+  return list.entrances.some((entrance) => String(entrance.port) === port && entrance.usual !== 'none');
+}
+
 /** The shorter time between scans that applies while a missing item or a stalled port is still unconfirmed. */
 const hurriedIntervalMs = 10_000;
 /** A node remembers this many completed `starling retire` requests, so that it does not carry out a request twice. */
@@ -153,6 +160,7 @@ class OwnExpectations {
             .record(servedPortsKind, context.self.id)
             ?.ports.some(({ port, state }) => String(port) === name && state === 'closed') === true,
         checkedPorts: () => checkedPortsOf(context),
+        servesSite: (port) => servesSite(context, port),
         resolvers: this.resolvers,
       },
       context.clock.now().monotonicMs,

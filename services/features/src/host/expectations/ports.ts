@@ -28,6 +28,8 @@ export interface PortOptions {
   readonly isJudgedAsClosed?: ((port: string) => boolean) | undefined;
   /** Returns the ports of this machine that a check probes. */
   readonly checkedPorts: (() => ReadonlySet<string>) | undefined;
+  /** Returns true if a site of this machine has worked at the port. */
+  readonly servesSite?: ((port: string) => boolean) | undefined;
 }
 
 /** How long a started unit may take to open its ports. systemd calls most services active long before they listen. */
@@ -117,10 +119,16 @@ export class PortObserver implements Observer {
       return {
         name,
         earnMs: checked?.has(name) === true ? 0 : earnMs[isManaged ? 'managed' : 'casual'],
+        servesSite: this.#isSiteOfUnit(name),
         traits: knownTraits ?? owner.traits,
         fault: typeof waiting === 'number' ? `listens, but does not accept connections (waiting: ${waiting})` : waiting,
       };
     });
+  }
+
+  /** A container's site needs no expected port, because the engine says how the container has ended. */
+  #isSiteOfUnit(port: string): boolean {
+    return !this.#containerPorts.has(port) && this.#options.servesSite?.(port) === true;
   }
 
   /** Returns true if the port was last seen not to answer its clients. A service may hang again after a boot. */
