@@ -176,11 +176,11 @@ export class IncidentLog {
   /** Opens, updates and closes entries. Call this method with each result of the tracker's `update`. */
   update(problems: readonly Problem[], { wallMs: nowMs }: Now): void {
     const isStarting = nowMs - this.#runStartMs < startupMs;
-    let firingKeys: ReadonlySet<string> | undefined;
-    const isFiring = (key: string): boolean =>
-      (firingKeys ??= new Set(problems.flatMap(({ state, finding }) => (state === 'firing' ? finding.key : [])))).has(
-        key,
-      );
+    let problemsByKey: ReadonlyMap<string, Problem> | undefined;
+    const findFiring = (key: string): Problem | undefined => {
+      const problem = (problemsByKey ??= new Map(problems.map((one) => [one.finding.key, one]))).get(key);
+      return problem?.state === 'firing' ? problem : undefined;
+    };
     for (const problem of problems) {
       const { state, finding, startMs, wasSeen } = problem;
       const newest = this.#newestOf(finding.key);
@@ -191,7 +191,7 @@ export class IncidentLog {
         // If the finding began later than its open entry, the problem has ended and returned unseen.
         if (known === undefined && newest?.outcome === 'open') this.#change({ ...newest, outcome: 'unknown' });
         if (known === undefined) this.#open(problem, nowMs);
-        else this.#continue(known, problem, nowMs, isFiring);
+        else this.#continue(known, problem, nowMs, findFiring);
       }
     }
     this.#dropOldest();
@@ -286,7 +286,12 @@ export class IncidentLog {
     this.#change(hasReturned ? { ...entry, findingAgeMs: startMs - problem.startMs } : entry);
   }
 
-  #continue(known: LoggedIncident, problem: Problem, nowMs: number, isFiring: (key: string) => boolean): void {
+  #continue(
+    known: LoggedIncident,
+    problem: Problem,
+    nowMs: number,
+    findFiring: (key: string) => Problem | undefined,
+  ): void {
     const { finding } = problem;
     // Carry over fields that only the entry's earlier finding has, such as the list of preceding changes. Do not carry
     // over the fields that describe the present moment.
@@ -296,7 +301,7 @@ export class IncidentLog {
     const worst = compareBadness(known.finding, problem.worst) > 0 ? known.finding : problem.worst;
     const isPaused = isTransient(finding) && !isTransient(worst);
     const latest = isPaused ? known.finding : { ...kept, ...finding };
-    const toldTitle = isPaused ? known.toldTitle : this.#titles.titleOf(known, problem, isFiring, nowMs);
+    const toldTitle = isPaused ? known.toldTitle : this.#titles.titleOf(known, problem, findFiring, nowMs);
     if (toldTitle !== known.toldTitle && finding.notified !== undefined) this.onTitleSent();
     const incident: LoggedIncident = {
       ...known,

@@ -67,3 +67,18 @@ it('a node that hears of a message just before or after it sees the widest harm 
   expect(titlesAfter([outageOf(['app'], 1), outageOf(['shop', 'app'], 1)], 1_000).at(-1)).toBe(ofShop);
   expect(titlesAfter([outageOf(['shop', 'app']), outageOf(['app'], 1)], 1_000).at(-1)).toBe(ofShop);
 });
+
+it.each([
+  ['after the message', 1, 1],
+  ['before the news of the message', undefined, 1],
+  ['without a message', undefined, undefined],
+])('a site that one prober has seen recover %s stays in the title', (_when, earlierRevision, revision) => {
+  const recovering = [...outageOf(['app'], revision), down('shop')];
+  expect(titlesAfter([outageOf(['shop', 'app'], earlierRevision), recovering], 1_000).at(-1)).toBe(ofShop);
+});
+
+it('a site that gets another cause before any message leaves the title', () => {
+  const proxy = down('proxy');
+  const blamedAnew = [...outageOf(['app']), proxy, { ...down('shop'), role: 'affected' as const, causeKey: proxy.key }];
+  expect(titlesAfter([outageOf(['shop', 'app']), blamedAnew], 1_000).at(-1)).toBe(ofApp);
+});

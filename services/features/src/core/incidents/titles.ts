@@ -4,7 +4,7 @@
  */
 import { describeIncidentTitle, type Finding } from '@starling/contract';
 import type { LoggedIncident } from './incident.js';
-import type { Problem } from './problem.js';
+import { type Problem, rootOf } from './problem.js';
 
 /** The news of a message can reach a node this long before the votes on which the title of that message rests. */
 const voteLagMs = 5_000;
@@ -17,19 +17,19 @@ export class KeptTitles {
 
   /**
    * Returns the title of the last message. Without a message, it returns the last title whose harm had not begun to recede.
-   * @param isFiring tells by a finding's key whether that finding is listed now
+   * @param findFiring returns the problem with the given key if its finding is listed now
    */
   titleOf(
     entry: LoggedIncident,
     problem: Problem,
-    isFiring: (key: string) => boolean,
+    findFiring: (key: string) => Problem | undefined,
     nowMs: number,
   ): string | undefined {
     const { finding } = problem;
     const { toldTitle } = entry;
     const before = entry.finding.notified;
     const harmKey = this.#harmKeys.get(problem);
-    const hasReceded = harmKey !== undefined && !isFiring(harmKey);
+    const hasReceded = harmKey !== undefined && isOverOrRecovering(findFiring(harmKey), problem);
     if (finding.notified !== undefined && (toldTitle === undefined || isNewMessage(finding, before))) {
       this.#toldAtMs.set(problem, nowMs);
       // After a quick repair, the news of the first message can arrive when the outermost harm is already over.
@@ -45,6 +45,15 @@ export class KeptTitles {
     this.#harmKeys.set(problem, problem.finding.harm?.key);
     return describeIncidentTitle(problem.finding);
   }
+}
+
+/**
+ * The first good probe of a site ends the link from its finding to the cause, while most probers still vote "down". The
+ * tracker keeps such a site in the incident, whereas a site with another cause leaves the incident.
+ * @param harm undefined if the harm does not fire
+ */
+function isOverOrRecovering(harm: Problem | undefined, cause: Problem): boolean {
+  return harm === undefined || (harm.finding.causeKey !== cause.finding.key && rootOf(harm) === rootOf(cause));
 }
 
 /** An entry that release 0.6.0 has stored lacks the revision, and keeps its title. */
