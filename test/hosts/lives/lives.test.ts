@@ -171,6 +171,12 @@ describe.runIf(canMakeNamespaces).concurrent('a network of real nodes', () => {
     for (const host of hosts) host.setClock(3_600);
     third.signal('SIGCONT');
     await lan.untilWhole(hosts, ['clock', 'connection-flapping']);
+    // After a real hour, host-1 would know the clocks of its peers. After this jump, their old clocks outvote its own
+    // clock until it has got their next records and has compared the clocks again.
+    const comparedAtMs = Date.now() + 3_600_000 + 5_000;
+    await first.until('all nodes have reported since the jump', ({ nodes }) =>
+      nodes.every(({ sampleTime }) => Date.parse(sampleTime ?? '') > comparedAtMs),
+    );
 
     await first.ask('silence', 'host-2', '--for', '15m', '--reason', 'short');
     await untilAll('short', newPolicy);
