@@ -1,7 +1,7 @@
 /**
  * The stages of the tests. `npm test` runs the first stage, `.ci/run` the stages of the gate, and `.ci/run --all` every stage.
- * The stages and their steps run one after the other, so nothing computes beside real nodes. docs/develop/testing.md has the
- * measured time of each stage.
+ * The stages and their steps run one after the other, so nothing computes beside real nodes. docs/develop/testing.md says
+ * what each stage runs.
  *
  * @typedef {object} Step One run of vitest.
  * @property {string[]} files Files, which start in this order, and folders, which end with a slash. A folder stands for its
