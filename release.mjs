@@ -3,7 +3,7 @@
  * and archives with Node.js inside, images as OCI archives, the chart, a list of the packages in each image (SBOM) and checksums. It publishes nothing, and prints the
  * commands that do.
  *
- *     npm run release -- --registry ghcr.io/example --platforms linux/amd64,linux/arm64 --tag v0.8.0
+ *     npm run release -- --registry ghcr.io/example --platforms linux/amd64,linux/arm64 --tag v0.9.0
  *
  * Without `--platforms`, the images are for the CPU of this machine. `--tag` only checks that a git tag names the version.
  */

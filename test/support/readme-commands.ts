@@ -133,7 +133,7 @@ export const commandsRunElsewhere: readonly {
     lines: ["'k8s/install.sh', 'registry.invalid'"],
   },
   {
-    command: 'npm pack && npm install --global ./starling-telemetry-0.8.0.tgz',
+    command: 'npm pack && npm install --global ./starling-telemetry-0.9.0.tgz',
     file: 'test/processes/package/install.test.ts',
     lines: ["'npm', ['pack'", "install(tarball, ['--global'])"],
   },

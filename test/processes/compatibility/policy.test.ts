@@ -8,7 +8,7 @@ import { currentVersion, isRunning, lastRelease, type Release, skipReason } from
 type Reader = Pick<typeof today, 'readPolicy' | 'policySchema'>;
 
 const runningOf = (...releases: Release[]): Release[] => releases.filter(isRunning);
-const reason = skipReason(...runningOf('0.2.0', '0.4.0', lastRelease));
+const reason = skipReason(...runningOf('0.2.0', '0.4.0', '0.7.0', lastRelease));
 
 async function isValidFor({ readPolicy }: Reader, policy: object): Promise<boolean> {
   const read = await readPolicy(JSON.stringify(policy));
@@ -22,7 +22,7 @@ function policiesAboutRules({ policySchema }: Reader): object[] {
 }
 
 describe.skipIf(reason !== '')(`the policy reader of a release${reason}`, () => {
-  it.each(runningOf('0.2.0', lastRelease))('%s has no default rule that today lacks', async (release) => {
+  it.each(runningOf('0.2.0', '0.7.0', lastRelease))('%s has no default rule that today lacks', async (release) => {
     for (const policy of policiesAboutRules(await importReleased<Reader>(release, 'policy')))
       expect(await isValidFor(today, policy), JSON.stringify(policy)).toBe(true);
   });
@@ -49,16 +49,19 @@ describe.skipIf(reason !== '')(`the policy reader of a release${reason}`, () => 
     }
   });
 
-  it.each(runningOf('0.4.0', lastRelease))('%s reads a mute that was added for its network', async (release) => {
-    const before = await today.readPolicy('checks:\n  shop: http://shop\n');
-    const mute = { name: 'busy', rule: ['overloaded'] };
-    const after = before.ok
-      ? await today.addMute(before.value, mute, muteSectionFor([release, currentVersion]))
-      : before;
-    expect(after).toMatchObject({ value: { mutes: [mute] } });
-    const released = await importReleased<Reader>(release, 'policy');
-    expect(await released.readPolicy(after.ok ? after.value.text : '')).toMatchObject({
-      value: { errors: [], checks: [{ name: 'shop' }] },
-    });
-  });
+  it.each(runningOf('0.4.0', '0.7.0', lastRelease))(
+    '%s reads a mute that was added for its network',
+    async (release) => {
+      const before = await today.readPolicy('checks:\n  shop: http://shop\n');
+      const mute = { name: 'busy', rule: ['overloaded'] };
+      const after = before.ok
+        ? await today.addMute(before.value, mute, muteSectionFor([release, currentVersion]))
+        : before;
+      expect(after).toMatchObject({ value: { mutes: [mute] } });
+      const released = await importReleased<Reader>(release, 'policy');
+      expect(await released.readPolicy(after.ok ? after.value.text : '')).toMatchObject({
+        value: { errors: [], checks: [{ name: 'shop' }] },
+      });
+    },
+  );
 });
