@@ -52,8 +52,19 @@ const foldersIn = (path) =>
 
 /** Adapters of the node: each folder but `wiring`, which joins them. */
 const adapters = foldersIn('services/node/src').filter((name) => name !== 'wiring');
+
+/** The parts of the network that do not know one another. The files beside their folders join them. */
+const networkParts = ['certificates', 'discovery', 'driver', 'identity', 'transport'];
 /** The driver carries out the requests of the engine on the transport. */
-const isAllowedImport = (adapter, other) => adapter === other || (adapter === 'driver' && other === 'transport');
+const isAllowedImport = (part, other) => part === other || (part === 'driver' && other === 'transport');
+const noEventEmitter = { regex: '^(node:)?events$', message: 'No EventEmitter: hand in a listener.' };
+const networkImports = [
+  noEventEmitter,
+  {
+    regex: '^@starling/(?!gossip|runtime)|^(\\.\\./)+[\\w-]+/(src|dist)/',
+    message: 'The network imports only gossip and runtime, so that it runs without the monitor.',
+  },
+];
 
 const features = 'services/features/src';
 
@@ -81,10 +92,7 @@ export default tseslint.config(
         'error',
         { argsIgnorePattern: '^_', varsIgnorePattern: '^_', ignoreRestSiblings: true },
       ],
-      'no-restricted-imports': [
-        'error',
-        { patterns: [{ regex: '^(node:)?events$', message: 'No EventEmitter: hand in a listener.' }] },
-      ],
+      'no-restricted-imports': ['error', { patterns: [noEventEmitter] }],
     },
   },
   {
@@ -137,10 +145,33 @@ export default tseslint.config(
         {
           patterns: [
             {
-              regex: `^(\\.\\./)+(${adapters.filter((other) => !isAllowedImport(adapter, other)).join('|')}|wiring)/`,
+              regex: `^(\\.\\./)+(${adapters.filter((other) => other !== adapter).join('|')}|wiring)/`,
               message: 'Adapters do not know one another: wiring/ joins them.',
             },
-            { regex: '^(node:)?events$', message: 'No EventEmitter: hand in a listener.' },
+            noEventEmitter,
+          ],
+        },
+      ],
+    },
+  })),
+  {
+    files: ['services/network/src/**/*.ts'],
+    ignores: ['**/*.test.ts'],
+    rules: { 'no-restricted-imports': ['error', { patterns: networkImports }] },
+  },
+  ...networkParts.map((part) => ({
+    files: [`services/network/src/${part}/**/*.ts`],
+    ignores: ['**/*.test.ts'],
+    rules: {
+      'no-restricted-imports': [
+        'error',
+        {
+          patterns: [
+            ...networkImports,
+            {
+              regex: `^(\\.\\./)+(${networkParts.filter((other) => !isAllowedImport(part, other)).join('|')})/`,
+              message: 'The parts of the network do not know one another.',
+            },
           ],
         },
       ],

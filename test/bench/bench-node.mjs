@@ -7,12 +7,12 @@ import { join } from 'node:path';
 import { createEngine } from '@starling/gossip';
 import { openAuthority } from '../../services/cli/dist/authority/authority.js';
 import { freePorts } from '../../services/cli/dist/cluster/free-ports.js';
-import { clusterTagOf, makeCredential, verifyCredential } from '../../services/node/dist/certificates/credential.js';
+import { clusterTagOf, makeCredential, verifyCredential } from '../../services/network/dist/certificates/credential.js';
 import { TrustedRoots } from '@starling/runtime/certificates';
-import { createRandom, systemClock, systemScheduler } from '../../services/node/dist/clock.js';
-import { Driver } from '../../services/node/dist/driver/driver.js';
-import { createSignatureVerifier } from '../../services/node/dist/identity/verify-signature.js';
-import { openQuicTransport } from '../../services/node/dist/transport/quic-transport.js';
+import { createRandom, systemClock, systemScheduler } from '../../services/network/dist/clock.js';
+import { Driver } from '../../services/network/dist/driver/driver.js';
+import { createSignatureVerifier } from '../../services/network/dist/identity/verify-signature.js';
+import { openQuicTransport } from '../../services/network/dist/transport/quic-transport.js';
 
 export const cluster = 'bench';
 const maxSeeds = 3;
@@ -82,7 +82,7 @@ export async function openBenchNode({ identity, seeds, intervalMs, report, onMer
     connections: { type: 'logarithmic' },
     random,
   });
-  /** @type {{ transport?: import('../../services/node/dist/transport/transport.js').Transport }} */
+  /** @type {{ transport?: import('../../services/network/dist/transport/transport.js').Transport }} */
   const opened = {};
   const known = new Set();
   const driver = new Driver({

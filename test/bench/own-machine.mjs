@@ -1,5 +1,5 @@
 import { openMachine, openSystemHost, TimerScheduler } from '../../services/features/dist/node.js';
-import { startSystemTimer, systemClock as clock } from '../../services/node/dist/clock.js';
+import { startSystemTimer, systemClock as clock } from '../../services/network/dist/clock.js';
 
 /** Opens this machine as a node does. `root` is prepended to every path. */
 export function openOwnMachine(root = '') {

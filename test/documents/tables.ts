@@ -5,7 +5,7 @@ import type { MetricObjectWithValues, MetricValue, Registry } from 'prom-client'
 import { parse } from 'yaml';
 import { formatSpan } from '@starling/contract';
 import { flagOf, type SettingDefinition, variableOf } from '@starling/runtime';
-import { exitCodes } from '../../services/node/src/errors.js';
+import { exitCodes } from '../../services/network/src/errors.js';
 import {
   createMetrics as createNodeMetrics,
   type MetricsSources as NodeSources,

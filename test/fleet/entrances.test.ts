@@ -1,7 +1,7 @@
 /** Harm to visitors is seen without a check, with all default times, and ordinary work on entrances stays silent. */
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { votesKind } from '../../services/features/src/traffic/checks/record.js';
-import { Driver } from '../../services/node/src/driver/driver.js';
+import { Driver } from '../../services/network/src/driver/driver.js';
 import { MadeUpCluster } from './rig/cluster.js';
 import { RecordedEngine } from './rig/docker.js';
 import { Fleet } from './rig/fleet.js';

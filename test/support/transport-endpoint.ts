@@ -6,11 +6,11 @@ import type {
   Transport,
   TransportListener,
   TransportOptions,
-} from '../../services/node/src/transport/transport.js';
-import { openTransport } from '../../services/node/src/transport/dual-transport.js';
-import { openQuicTransport } from '../../services/node/src/transport/quic-transport.js';
-import { loadQuiche } from '../../services/node/src/transport/quiche.js';
-import { openTcpTransport } from '../../services/node/src/transport/tcp-transport.js';
+} from '../../services/network/src/transport/transport.js';
+import { openTransport } from '../../services/network/src/transport/dual-transport.js';
+import { openQuicTransport } from '../../services/network/src/transport/quic-transport.js';
+import { loadQuiche } from '../../services/network/src/transport/quiche.js';
+import { openTcpTransport } from '../../services/network/src/transport/tcp-transport.js';
 import type { IssuedLeaf, TestAuthority } from './authority.js';
 import { eventually } from './eventually.js';
 

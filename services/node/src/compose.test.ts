@@ -5,7 +5,7 @@ import { expect, it, vi } from 'vitest';
 import { createTestAuthority } from '../../../test/support/authority.js';
 import { eventually } from '../../../test/support/eventually.js';
 import { composeNode } from './compose.js';
-import { Driver } from './driver/driver.js';
+import { Driver } from '../../network/src/driver/driver.js';
 import { createLog } from '@starling/runtime';
 import { readSettings } from './settings.js';
 

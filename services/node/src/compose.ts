@@ -10,14 +10,12 @@ import {
   openSystemProbes,
 } from '@starling/features/node';
 import { formatHostPort, parseSeeds } from '@starling/runtime';
+import { createRandom, openIdentity, StateFile, systemClock, systemScheduler } from '@starling/network';
 import { blockFilesIn } from './block-files.js';
-import { createRandom, systemClock, systemScheduler } from './clock.js';
 import { DeprecatedFields } from './api/deprecated-fields.js';
 import { StartError, withListenErrors } from './errors.js';
-import { openIdentity } from './identity/identity.js';
 import { IncidentKeeper } from './incident-keeper.js';
 import type { Settings } from './settings.js';
-import { StateFile } from './state-file.js';
 import { UnsavedFiles } from './unsaved-files.js';
 import type { NodeBase } from './wiring/base.js';
 import type { ProcessContext } from './wiring/resources.js';

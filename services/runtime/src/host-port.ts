@@ -1,5 +1,7 @@
 import { isIP, SocketAddress } from 'node:net';
 
+export { isLoopbackName } from '@starling/contract';
+
 export interface HostPort {
   /** An IP address, without brackets. */
   readonly host: string;

@@ -1,8 +1,10 @@
 export * from './address-memory.js';
-export { canonicalIp, formatHostPort, type HostPort } from './host-port.js';
+export { canonicalIp, formatHostPort, type HostPort, isLoopbackName } from './host-port.js';
+export type * from './link-readings.js';
 export { createLog, type Level, type Log, type LogOptions } from './log.js';
 export { LogOutput } from './log-output.js';
-export { parseSeed, parseSeeds, type Seed } from './seeds.js';
+export * from './scheduler.js';
+export { parseSeed, parseSeeds, type Seed, type SeedList } from './seeds.js';
 export { ignoreSignals, skippedSignals } from './signals.js';
 export * from './setting-readers.js';
 export {
@@ -21,6 +23,8 @@ export {
   suggestName,
   variableOf,
 } from './settings.js';
+export { followStalls, type LostTime, StallMeter } from './stall-meter.js';
+export type * from './stored-file.js';
 export {
   decodeText,
   encodingOf,

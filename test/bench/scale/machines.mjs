@@ -3,7 +3,7 @@ import { createPrivateKey, generateKeyPairSync, sign, X509Certificate } from 'no
 import * as gossip from '@starling/gossip';
 import { chooseSeries } from '../../../services/features/dist/past/history/series-choice.js';
 import { rulesKind } from '../../../services/features/dist/record-kinds.js';
-import { clusterTagOf, makeCredential } from '../../../services/node/dist/certificates/credential.js';
+import { clusterTagOf, makeCredential } from '../../../services/network/dist/certificates/credential.js';
 import { cluster } from '../bench-node.mjs';
 import { every } from './fleet-records.mjs';
 import { historyCycle, recordAt } from './history-cycle.mjs';

@@ -12,11 +12,11 @@ import {
   limits,
   SlabAllocator,
 } from '@starling/gossip';
-import { clusterTagOf, makeCredential } from '../../../services/node/dist/certificates/credential.js';
-import { createRandom, systemClock, systemScheduler } from '../../../services/node/dist/clock.js';
-import { Driver } from '../../../services/node/dist/driver/driver.js';
-import { zlibCompression } from '../../../services/node/dist/driver/zlib-compression.js';
-import { openQuicTransport } from '../../../services/node/dist/transport/quic-transport.js';
+import { clusterTagOf, makeCredential } from '../../../services/network/dist/certificates/credential.js';
+import { createRandom, systemClock, systemScheduler } from '../../../services/network/dist/clock.js';
+import { Driver } from '../../../services/network/dist/driver/driver.js';
+import { zlibCompression } from '../../../services/network/dist/driver/zlib-compression.js';
+import { openQuicTransport } from '../../../services/network/dist/transport/quic-transport.js';
 import { cluster } from '../bench-node.mjs';
 
 const clusterTag = clusterTagOf(cluster);

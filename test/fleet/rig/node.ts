@@ -11,7 +11,7 @@ import type { StoredFile, StoredFileOptions } from '../../../services/features/s
 import { routeHandlers } from '../../../services/node/src/api/api-server.js';
 import type { ApiOptions } from '../../../services/node/src/api/api.js';
 import { jsonPieces } from '../../../services/node/src/api/json-body.js';
-import { clusterTagOf } from '../../../services/node/src/certificates/credential.js';
+import { clusterTagOf } from '../../../services/network/src/certificates/credential.js';
 import type { NodeCertificates } from '../../../services/node/src/certificates/certificates.js';
 import { type RunningNode, startNode } from '../../../services/node/src/compose.js';
 import { readSettings } from '../../../services/node/src/settings.js';

@@ -1,8 +1,8 @@
 /** The gossip transport of the fleet. It behaves like QUIC, and measures its links with the real echo protocol. */
 import type { LinkReading, LostTime, PacketCount, ProbeResult, ProbeType } from '@starling/features/node';
 import type { Address, Channel, ConnectionEndCause, ConnectionId, PeerCertificate } from '@starling/gossip';
-import { Echo, increaseOf, isEcho } from '../../../services/node/src/transport/echo.js';
-import { transportLimits } from '../../../services/node/src/transport/transport-limits.js';
+import { Echo, increaseOf, isEcho } from '../../../services/network/src/transport/echo.js';
+import { transportLimits } from '../../../services/network/src/transport/transport-limits.js';
 import {
   closedWithoutReason,
   closeReasons,
@@ -11,7 +11,7 @@ import {
   type TransportGauges,
   type TransportListener,
   unanswered,
-} from '../../../services/node/src/transport/transport.js';
+} from '../../../services/network/src/transport/transport.js';
 import { maxDatagramBytes, retransmissionMs } from '../../protocol/simulator/src/link-faults.js';
 import type { Machine } from './machine.js';
 import type { VirtualProcess } from './time.js';

@@ -22,8 +22,8 @@ import {
   pageKind,
 } from '../../../services/features/src/alerting/notifications/page-record.js';
 import { seedListCodec, seedsEntryKey, seedsKind } from '../../../services/features/src/core/seed-list.js';
-import { systemClock } from '../../../services/node/src/clock.js';
-import { PeerAddresses } from '../../../services/node/src/discovery/peer-addresses.js';
+import { systemClock } from '../../../services/network/src/clock.js';
+import { PeerAddresses } from '../../../services/network/src/discovery/peer-addresses.js';
 import { stripSlots } from '../../../services/features/src/platform/probes/strip.js';
 import { formatState, parseState, type StateDeclaration } from '../../../services/features/src/core/state.js';
 import { availabilityFile } from '../../../services/features/src/traffic/checks/availability.js';

@@ -18,7 +18,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFailed, onTestFinished
 import { HostFolder } from '../../../services/cli/src/hosts/host-folder.js';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
 import { certificateFile, readSavedCertificate } from '../../../services/node/src/certificates/saved-certificate.js';
-import { StateFile } from '../../../services/node/src/state-file.js';
+import { StateFile } from '../../../services/network/src/storage/state-file.js';
 import { ProcessNetwork } from '../integration/node-process.js';
 import { expectWhole, type Stored } from './data-directory.js';
 import { deadlineMs, getJson, queueSettings, today } from './programs.js';

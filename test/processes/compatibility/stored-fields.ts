@@ -11,7 +11,7 @@ import type { StoredState } from '../../../services/features/src/alerting/notifi
 import type { RunLog } from '../../../services/features/src/members/restarts/run-log.js';
 import type { Revocation } from '../../../services/features/src/members/revocations/record.js';
 import type { SavedCertificate } from '../../../services/node/src/certificates/saved-certificate.js';
-import type { SavedMemory } from '../../../services/node/src/network-memory.js';
+import type { SavedMemory } from '../../../services/network/src/members/network-memory.js';
 
 /** The names of all fields of a type at any depth, including optional fields. The keys of a dictionary are data, not fields. */
 type FieldsOf<Value> = Value extends readonly (infer Item)[]

@@ -11,7 +11,7 @@ import { text } from 'node:stream/consumers';
 import { type NodeResponse, type NodesResponse, type NodeSummary, problems, schemas } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import * as commands from '../../../services/cli/src/commands/index.js';
-import { exitCodes } from '../../../services/node/src/errors.js';
+import { exitCodes } from '../../../services/network/src/errors.js';
 import { type NodeProcess, ProcessNetwork } from '../integration/node-process.js';
 import { runInProcess } from '../../support/command-in-process.js';
 import { eventually } from '../../support/eventually.js';

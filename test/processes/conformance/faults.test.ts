@@ -1,7 +1,7 @@
 /** Connections over a faulty network, and with a peer whose process is killed or suspended. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { transportLimits } from '../../../services/node/src/transport/transport-limits.js';
+import { transportLimits } from '../../../services/network/src/transport/transport-limits.js';
 import { eventually } from '../../support/eventually.js';
 import { credentialsOf, leafUri, type Protocol, type TransportEndpoint } from '../../support/transport-endpoint.js';
 import { sharedTestAuthority, closeAfterTest, openHonestEndpoint, requireQuic } from './endpoints.js';

@@ -2,7 +2,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
-import { transportLimits } from '../../../services/node/src/transport/transport-limits.js';
+import { transportLimits } from '../../../services/network/src/transport/transport-limits.js';
 import type { TestAuthority } from '../../support/authority.js';
 import { eventually } from '../../support/eventually.js';
 import { isMeasuring, recordFigure } from '../../support/figures.js';

@@ -2,7 +2,7 @@
 import { type AddressInfo, connect as connectTcp, createServer } from 'node:net';
 import type { ProbeType } from '@starling/features/node';
 import { expect, it, onTestFinished } from 'vitest';
-import { probe } from '../../../services/node/src/transport/probes.js';
+import { probe } from '../../../services/network/src/transport/probes.js';
 import { createTestAuthority } from '../../support/authority.js';
 import { eventually } from '../../support/eventually.js';
 import {

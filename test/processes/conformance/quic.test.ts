@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { seededRandom } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
-import { transportLimits } from '../../../services/node/src/transport/transport-limits.js';
+import { transportLimits } from '../../../services/network/src/transport/transport-limits.js';
 import { eventually } from '../../support/eventually.js';
 import { connect, leafUri, type TransportEndpoint } from '../../support/transport-endpoint.js';
 import { sharedTestAuthority, closeAfterTest, openHonestEndpoint, requireQuic } from './endpoints.js';

@@ -3,8 +3,13 @@ import { type AddressInfo, connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls, createServer as createTlsServer, type TLSSocket } from 'node:tls';
 import { limits } from '@starling/gossip';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { encodeFrames, FrameReader, frameTypes, setupFrame } from '../../../services/node/src/transport/tcp-frames.js';
-import { transportLimits } from '../../../services/node/src/transport/transport-limits.js';
+import {
+  encodeFrames,
+  FrameReader,
+  frameTypes,
+  setupFrame,
+} from '../../../services/network/src/transport/tcp-frames.js';
+import { transportLimits } from '../../../services/network/src/transport/transport-limits.js';
 import type { IssuedLeaf } from '../../support/authority.js';
 import { createCostlyChain } from '../../support/costly-chain.js';
 import { eventually } from '../../support/eventually.js';

@@ -7,7 +7,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { main } from '../../../services/cli/src/main.js';
 import { openHistory } from '../../../services/features/src/past/history/history.js';
 import { historyFile, recentHistoryFile } from '../../../services/features/src/past/history/node.js';
-import { StateFile } from '../../../services/node/src/state-file.js';
+import { StateFile } from '../../../services/network/src/storage/state-file.js';
 import { gauge } from '../../../services/features/src/host/metrics/reading.js';
 import { eventually } from '../../support/eventually.js';
 import { failedIn, LocalNodes } from './local-nodes.js';

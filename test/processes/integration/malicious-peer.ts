@@ -17,10 +17,10 @@ import {
 } from '@starling/gossip';
 import { decodeMessage, encodeMessage } from '../../../services/gossip/src/format/codec.js';
 import type { Hello, Message, RelayedBundle, Push } from '../../../services/gossip/src/format/message.js';
-import { clusterTagOf, makeCredential } from '../../../services/node/src/certificates/credential.js';
-import { openQuicTransport } from '../../../services/node/src/transport/quic-transport.js';
-import { openTcpTransport } from '../../../services/node/src/transport/tcp-transport.js';
-import type { Transport } from '../../../services/node/src/transport/transport.js';
+import { clusterTagOf, makeCredential } from '../../../services/network/src/certificates/credential.js';
+import { openQuicTransport } from '../../../services/network/src/transport/quic-transport.js';
+import { openTcpTransport } from '../../../services/network/src/transport/tcp-transport.js';
+import type { Transport } from '../../../services/network/src/transport/transport.js';
 import type { IssuedLeaf } from '../../support/authority.js';
 import { eventually } from '../../support/eventually.js';
 import { hasQuic, type OpenedConnection, RecordingListener } from '../../support/transport-endpoint.js';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { seededRandom } from '@starling/gossip';
 import { build } from 'vite';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { openIdentity } from '../../../services/node/src/identity/identity.js';
+import { openIdentity } from '../../../services/network/src/identity/identity.js';
 import { eventually } from '../../support/eventually.js';
 import { ProcessNetwork } from './node-process.js';
 import { isThorough } from '../../support/repetitions.js';
@@ -41,7 +41,7 @@ beforeAll(async () => {
     logLevel: 'silent',
     ssr: { noExternal: true, resolve: { conditions: ['source'] } },
     build: {
-      ssr: join(import.meta.dirname, '..', '..', '..', 'services', 'node', 'src', 'identity', 'identity.ts'),
+      ssr: join(import.meta.dirname, '..', '..', '..', 'services', 'network', 'src', 'identity', 'identity.ts'),
       outDir: folder,
       emptyOutDir: false,
       rollupOptions: { output: { entryFileNames: 'identity.mjs' } },

@@ -16,7 +16,7 @@ import {
 } from '../../../services/features/src/traffic/requests/router-metrics.js';
 import { planOfApache, planOfNginx } from '../../../services/features/src/traffic/requests/server-logs.js';
 import { openSource, type SourcePlan } from '../../../services/features/src/traffic/requests/sources.js';
-import { startSystemTimer, systemClock as clock } from '../../../services/node/src/clock.js';
+import { startSystemTimer, systemClock as clock } from '../../../services/network/src/clock.js';
 import { isInstalled } from '../../support/installed.mjs';
 
 interface Setup {

@@ -2,7 +2,11 @@
 import type { NetworkResponse } from '@starling/contract';
 import { limits, type MemberState, type NodeId, pickMany, seededRandom } from '@starling/gossip';
 import type { Certificates } from '@starling/runtime/certificates';
-import { clusterTagOf, makeCredential, verifyCredential } from '../../../services/node/src/certificates/credential.js';
+import {
+  clusterTagOf,
+  makeCredential,
+  verifyCredential,
+} from '../../../services/network/src/certificates/credential.js';
 import { MadeUpHost } from './made-up-host.js';
 import { MadeUpNode, newVersion, zones } from './made-up-node.js';
 import { MadeUpShop, type MadeUpSystem, type ShopFault, shopMachines } from './made-up-shop.js';

@@ -19,7 +19,7 @@ import {
 import { type Condition, encodeConditions, encodeRecap, recapSteps, type RecordKind } from '@starling/features';
 import { mainMetrics } from '@starling/contract';
 import type { TlsCertificates } from '@starling/runtime/certificates';
-import { clusterTagOf, makeCredential } from '../../../services/node/src/certificates/credential.js';
+import { clusterTagOf, makeCredential } from '../../../services/network/src/certificates/credential.js';
 import { ConditionMonitor } from '../../../services/features/src/core/rules/condition-monitor.js';
 import { defaultRules } from '../../../services/features/src/core/rules/rules.js';
 import { TimeLeft } from '../../../services/features/src/host/forecasts/time-left.js';

@@ -32,9 +32,9 @@ import { recordKinds } from '@starling/features';
 import { describe, expect, it } from 'vitest';
 import { randomBytes } from '../../../services/gossip/src/state/random.js';
 import { decodeMessage } from '../../../services/gossip/src/format/codec.js';
-import { clusterTagOf, verifyCredential } from '../../../services/node/src/certificates/credential.js';
+import { clusterTagOf, verifyCredential } from '../../../services/network/src/certificates/credential.js';
 import { TrustedRoots } from '../../../services/runtime/src/certificates/trusted-roots.js';
-import { createSignatureVerifier } from '../../../services/node/src/identity/verify-signature.js';
+import { createSignatureVerifier } from '../../../services/network/src/identity/verify-signature.js';
 import { parsePrometheusText } from '../../../services/features/src/host/metrics/prometheus-text.js';
 import {
   decodeListAnswer,

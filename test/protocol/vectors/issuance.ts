@@ -4,7 +4,7 @@ import { webcrypto } from 'node:crypto';
 import { Point } from '@noble/ed25519';
 import * as x509 from '@peculiar/x509';
 import { encodeCredential, signingInputOfUnsignedCredential, appendSignature, toHex } from '@starling/gossip';
-import { clusterTagOf } from '../../../services/node/src/certificates/credential.js';
+import { clusterTagOf } from '../../../services/network/src/certificates/credential.js';
 import { clientAuth, serverAuth } from '../../support/authority.js';
 import { keyOf, type SigningKey, signWith } from './keys.js';
 import { p256Of, signP256 } from './p256.js';

@@ -2,7 +2,7 @@
 import { encodeMessage } from '../../../services/gossip/src/format/codec.js';
 import { signingInputOfExchange } from '../../../services/gossip/src/format/exchange.js';
 import type { Answer, Message, Question } from '../../../services/gossip/src/format/message.js';
-import { clusterTagOf } from '../../../services/node/src/certificates/credential.js';
+import { clusterTagOf } from '../../../services/network/src/certificates/credential.js';
 import { keyOf, plain, type Plain, signWith } from './keys.js';
 
 const bytes = (length: number, first = 0) => Uint8Array.from({ length }, (_, i) => (first + i) & 0xff);

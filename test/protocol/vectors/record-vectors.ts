@@ -20,7 +20,7 @@ import {
   toHex,
 } from '@starling/gossip';
 import { encodeConditions, encodeRecap } from '@starling/features';
-import { clusterTagOf } from '../../../services/node/src/certificates/credential.js';
+import { clusterTagOf } from '../../../services/network/src/certificates/credential.js';
 import { nodeCredential } from './credential-vectors.js';
 import { keyOf, plain, type Plain, type SigningKey, signWith } from './keys.js';
 import { payloadCodecs } from './payload-vectors.js';

@@ -15,9 +15,9 @@ import {
 } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
 import { decodeMessage, encodeMessage, isUnknownMessage } from '../../../services/gossip/src/format/codec.js';
-import { clusterTagOf, verifyCredential } from '../../../services/node/src/certificates/credential.js';
+import { clusterTagOf, verifyCredential } from '../../../services/network/src/certificates/credential.js';
 import { TrustedRoots } from '../../../services/runtime/src/certificates/trusted-roots.js';
-import { createSignatureVerifier } from '../../../services/node/src/identity/verify-signature.js';
+import { createSignatureVerifier } from '../../../services/network/src/identity/verify-signature.js';
 import { WebCertificate } from '../../../services/verification/src/certificate.js';
 import { explainCredential } from '../../../services/verification/src/credential-check.js';
 import { isNodeSignature } from '../../../services/verification/src/node-signature.js';

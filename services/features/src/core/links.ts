@@ -1,35 +1,8 @@
 /** The interface through which the transport lets this feature measure the network paths to other nodes. */
 import type { Address, ConnectionId } from '@starling/gossip';
+import type { LinkReading, ProbeResult, ProbeType } from '@starling/runtime';
 
-/** The numbers of packets and of lost packets in one direction of a link. */
-export interface PacketCount {
-  readonly packets: number;
-  readonly lost: number;
-}
-
-/**
- * The packet loss on one connection. `sent` and `received` count only pings, for which every loss is detected.
- * `traffic` counts all outgoing packets, for which some losses go undetected.
- */
-export type LossReading = Readonly<Record<'traffic' | 'sent' | 'received', PacketCount>>;
-
-/** What was measured on a connection since the previous reading. */
-export interface LinkReading {
-  /** The shortest round trip; null if none was measured. */
-  readonly roundTripMs: number | null;
-  /** The packet loss on the connection. Null for TCP, where loss is not measured. */
-  readonly loss: LossReading | null;
-}
-
-/**
- * The types of network path probes: a TCP connect, a small or a large UDP packet, and a large TCP frame (PROTOCOL 2.8).
- */
-export type ProbeType = 'connect' | 'packet' | 'large-packet' | 'large-frame';
-/**
- * The result of a path probe. `stalled` means that TCP connected but no data followed, and `unknown` that the probe was
- * inconclusive.
- */
-export type ProbeResult = 'passed' | 'lost' | 'stalled' | 'unknown';
+export type { LinkReading, LossReading, PacketCount, ProbeResult, ProbeType } from '@starling/runtime';
 
 export interface Links {
   /** Returns the measurements since the previous call, or null if the connection is not open. */

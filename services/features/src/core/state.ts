@@ -4,36 +4,11 @@
  */
 import { compileValidator, type Schema } from '@starling/contract';
 import { fromHex } from '@starling/gossip/format';
+import type { StoredFile, StoredFileOptions } from '@starling/runtime';
 import type { RecordKind } from '../records/record-kind.js';
 import type { Scheduler } from '../platform/scheduler.js';
 
-export interface StoredFileOptions {
-  /** The file's name in the data directory. All later releases must be able to read the file's format. */
-  readonly name: string;
-  readonly maxBytes: number;
-  /** What the file contains, for log messages, such as `history of this machine`. */
-  readonly content: string;
-  /**
-   * Overwrites a short content in place, which spares the disk the new directory entry and inode of an atomic replacement.
-   * The format must have a checksum, and must tolerate line breaks at its end.
-   */
-  readonly isOverwritten?: boolean;
-  /** Room that is set aside, so that a content of this size can be saved on a full disk. The content gets line breaks appended. */
-  readonly reservedBytes?: number;
-}
-
-/** A file in the node's data directory. Errors are logged, so the promises never reject. */
-export interface StoredFile {
-  /**
-   * Reads and parses the file; resolves to null if there is none. If `parse` throws, the file is renamed to preserve
-   * it.
-   */
-  read<T>(parse: (text: string) => T): Promise<T | null>;
-  /** Replaces the file's content, atomically unless the file `isOverwritten`. */
-  write(text: string): Promise<void>;
-  /** True if the last completed `write` has failed, as on a full disk. The file then has its previous content. */
-  readonly hasWriteError?: boolean;
-}
+export type { StoredFile, StoredFileOptions };
 
 /** Declares a JSON file that holds a `Value`. The test of stored data expects `name`, `maxBytes` and `content` first. */
 export interface StateDeclaration<Value, Stored = Value> extends StoredFileOptions {

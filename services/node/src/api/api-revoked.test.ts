@@ -4,7 +4,7 @@ import { keyIdOf, OpenSslCertificate } from '@starling/runtime/certificates';
 import { expect, it } from 'vitest';
 import { useApiRig } from '../../../../test/support/api-rig.js';
 import { nextMessage, waitForClose } from '../../../../test/support/web-socket.js';
-import { RevocationFilter } from '../certificates/revoked.js';
+import { RevocationFilter } from '../../../network/src/certificates/revoked.js';
 
 const rig = useApiRig();
 

@@ -1,13 +1,12 @@
 /** What compose.ts needs of certificates/. */
 import { CertificateError } from '@starling/runtime/certificates';
+import { type CertificateSource, openFilesSource, type SourceOptions } from '@starling/network';
 import { StartError } from '../errors.js';
 import type { Settings } from '../settings.js';
-import { type CertificateSource, openFilesSource, type SourceOptions } from './certificate-source.js';
 import { openRequestSource, type RequestSourceOptions } from './request-source.js';
 
-export type { CertificateSource, NodeCertificates } from './certificate-source.js';
-export { clusterTagOf, makeCredential, verifyCredential } from './credential.js';
-export { startRenewal } from './renewal.js';
+export type { CertificateSource, NodeCertificates } from '@starling/network';
+export { clusterTagOf, makeCredential, startRenewal, verifyCredential } from '@starling/network';
 export { certificateFile } from './saved-certificate.js';
 export { submitRequest } from './request/submission.js';
 

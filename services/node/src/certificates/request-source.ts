@@ -12,7 +12,7 @@ import {
   createCertificateSource,
   type NodeCertificates,
   type SourceOptions,
-} from './certificate-source.js';
+} from '@starling/network';
 import {
   type IssuedCertificate,
   renewAtMs,

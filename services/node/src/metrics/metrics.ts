@@ -2,7 +2,7 @@
 import { type Counts, type Peer, tcpReasonTexts } from '@starling/contract';
 import { type EngineEvent, rejectionReasons, reportedLimits } from '@starling/gossip';
 import { type ProcessMetricsSources, type Registry, addScrapedMetric, createRegistry } from '@starling/runtime/http';
-import { timerDelays } from '../clock.js';
+import { timerDelays } from '@starling/network';
 import { Counter, Gauge, Histogram } from 'prom-client';
 import { addSourceMetrics, type MeasuredSource } from './source-metrics.js';
 import { addTransportMetrics } from './transport-metrics.js';

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { OwnNode } from '@starling/features/node';
 import { encodeTrust, type Engine, kinds } from '@starling/gossip';
+import { type Driver, loadQuicCertificateCheck } from '@starling/network';
 import type { Api } from '../api/api.js';
 import {
   certificateFile,
@@ -11,9 +12,7 @@ import {
   startRenewal,
   submitRequest,
 } from '../certificates/certificates.js';
-import type { Driver } from '../driver/driver.js';
 import { StartError } from '../errors.js';
-import { loadQuicCertificateCheck } from '../transport/quic-transport.js';
 import type { NodeResources } from './resources.js';
 
 export interface OpenCertificates extends CertificateSource {

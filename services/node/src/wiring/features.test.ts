@@ -2,7 +2,7 @@ import type { Feature, FeatureContext } from '@starling/features/node';
 import { encodeBundleReferences, kinds } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
 import { bundleOf, CoreRig, firstBundleOf, toyKey } from '../../../../test/support/core-rig.js';
-import { RevocationFilter } from '../certificates/revoked.js';
+import { RevocationFilter } from '../../../network/src/certificates/revoked.js';
 import type { NodeBase } from './base.js';
 import { type FeatureDependencies, RunningFeatures } from './features.js';
 

@@ -10,18 +10,24 @@ import {
   protocolCapabilities,
 } from '@starling/gossip';
 import { AddressMemory, type Seed } from '@starling/runtime';
+import {
+  AdvertisedAddress,
+  Driver,
+  type DriverOptions,
+  memoryFile,
+  NetworkMemory,
+  openDiscovery,
+  PeerAddresses,
+  peerAddressesFile,
+  RevocationFilter,
+  seedAddressesFile,
+  zlibCompression,
+} from '@starling/network';
 import { type CertificateSource, clusterTagOf } from '../certificates/certificates.js';
-import { RevocationFilter } from '../certificates/revoked.js';
-import { AdvertisedAddress } from '../discovery/advertised-address.js';
-import { openDiscovery, seedAddressesFile } from '../discovery/discovery.js';
-import { PeerAddresses, peerAddressesFile } from '../discovery/peer-addresses.js';
-import { Driver, type DriverOptions } from '../driver/driver.js';
-import { zlibCompression } from '../driver/zlib-compression.js';
 import { StartError } from '../errors.js';
 import type { Kubernetes } from '../kubernetes/kubernetes.js';
 import { EventLog, logKeyUse } from '../metrics/event-log.js';
 import { IsolationLog } from '../metrics/isolation-log.js';
-import { memoryFile, NetworkMemory } from '../network-memory.js';
 import type { Settings } from '../settings.js';
 import { NetworkState } from '../view/network-state.js';
 import type { NodeBase } from './base.js';

@@ -2,10 +2,10 @@
 import type { CheckInfo, Finding, NodeSummary } from '@starling/contract';
 import type { Engine } from '@starling/gossip';
 import type { MetricsPort } from '@starling/runtime/http';
+import type { Driver } from '@starling/network';
 import type { Api } from '../api/api.js';
 import type { CertificateSource } from '../certificates/certificates.js';
 import type { DeprecatedFields } from '../api/deprecated-fields.js';
-import type { Driver } from '../driver/driver.js';
 import { withListenErrors } from '../errors.js';
 import { checkExposition } from '../metrics/check-exposition.js';
 import { deprecatedExposition, deprecatedFamily } from '../metrics/deprecated-exposition.js';

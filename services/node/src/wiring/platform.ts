@@ -2,15 +2,18 @@
 import type { ProbeResult, ProbeType } from '@starling/features/node';
 import { type Address, equalBytes } from '@starling/gossip';
 import { openMetricsPort } from '@starling/runtime/http';
+import {
+  createSignatureVerifier,
+  type DriverOptions,
+  openTransport,
+  probe,
+  type ProbeOptions,
+  type RevocationFilter,
+} from '@starling/network';
 import { startApi } from '../api/api.js';
 import { type CertificateSource, clusterTagOf, verifyCredential } from '../certificates/certificates.js';
-import type { RevocationFilter } from '../certificates/revoked.js';
-import type { DriverOptions } from '../driver/driver.js';
 import { withListenErrors } from '../errors.js';
-import { createSignatureVerifier } from '../identity/verify-signature.js';
 import { watchRetirementRequest } from '../retirement.js';
-import { openTransport } from '../transport/dual-transport.js';
-import { probe, type ProbeOptions } from '../transport/probes.js';
 import type { NodeResources } from './resources.js';
 import { openCertificates } from './certificates.js';
 

@@ -2,8 +2,7 @@
 import type { FeatureContext, Machine, TimerScheduler } from '@starling/features/node';
 import type { Log } from '@starling/runtime';
 import type { Random } from '@starling/gossip';
-import type { Clock } from '../clock.js';
-import type { Identity } from '../identity/identity.js';
+import type { Clock, Identity } from '@starling/network';
 import type { KubernetesApi } from '../kubernetes/kubernetes.js';
 import type { Settings } from '../settings.js';
 

@@ -5,7 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { type Host, type Machine as Reader, openMachine, openSystemHost } from '../../platform/machine/index.js';
 import { TimerScheduler } from '../../platform/scheduler.js';
 import { metricId } from '@starling/gossip';
-import { startSystemTimer } from '../../../../node/src/clock.js';
+import { startSystemTimer } from '../../../../network/src/clock.js';
 import type { RankedReading, Reading } from './reading.js';
 import { selectSeries } from './selection.js';
 import { openTelemetry, type Telemetry, type TelemetryOptions } from './telemetry.js';
