@@ -107,7 +107,11 @@ export const operatorWalkthrough: readonly ReadmeStep[] = [
 ];
 
 /** The beginnings of the lines that test/hosts/kubernetes/readme.test.ts reads from the README and runs on a cluster. */
-export const clusterLines = { install: /^helm install /, portForward: /^kubectl .*port-forward / } as const;
+export const clusterLines = {
+  install: /^helm install /,
+  rollout: /^kubectl .*rollout status /,
+  portForward: /^kubectl .*port-forward /,
+} as const;
 
 /** The line that test/hosts/compose/readme.test.ts reads from the README and runs on a Docker engine. */
 export const composeLine = /docker compose up/;
