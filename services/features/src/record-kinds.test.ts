@@ -31,9 +31,7 @@ describe.each(recordKinds.map((kind) => [kind.name, kind] as const))('the kind %
   it('has a name for a path, and a number that the engine publishes', () => {
     expect(name).toMatch(/^[a-z]+(-[a-z]+)*$/);
     const isReport = kind.number >= kinds.firstReport && kind.number < kinds.end;
-    expect(
-      isReport || [kinds.conditions, kinds.notifications, kinds.recap].some((number) => number === kind.number),
-    ).toBe(true);
+    expect(isReport || kind.role !== undefined).toBe(true);
   });
 
   it('fits in a bundle at its largest', () => {
@@ -110,4 +108,12 @@ it('an incident of an unknown type is skipped', () => {
   const payload = recapKind.encode({ ...empty, incidents });
   payload[recapKind.encode(empty).length] = 200;
   expect(recapKind.decode(payload)).toEqual({ ...empty, incidents: incidents.slice(1) });
+});
+
+it('the kinds have the roles with which released nodes publish them', () => {
+  const numbersOf = (role: string) => recordKinds.flatMap((kind) => (kind.role === role ? kind.number : []));
+  expect(numbersOf('faults')).toEqual([kinds.conditions]);
+  expect(new Set(numbersOf('history'))).toEqual(new Set([kinds.recap, kinds.increment]));
+  expect(new Set(numbersOf('steady'))).toEqual(new Set([kinds.checkTotals, kinds.entrances, kinds.steadyVotes]));
+  expect(new Set(numbersOf('archive'))).toEqual(new Set([kinds.recapDetail, kinds.journal, kinds.month, kinds.year]));
 });

@@ -8,6 +8,16 @@ import type { Address } from './format/message.js';
 /** Uniform in [0, 1). */
 export type Random = () => number;
 
+/**
+ * How the publisher treats a kind of the application (PROTOCOL 8.8).
+ * - `report`: an ordinary record, which is repeated with the credential.
+ * - `faults`: what is wrong on this node. A change brings the next sample forward, and makes the node measure often.
+ * - `steady`: a large report that a node needs right after its start. Only a renewal of the credential repeats it.
+ * - `history`: a report with a schedule and a budget of its own. Only a fragmented origin repeats it.
+ * - `archive`: history that stays current for days, and therefore never shares a bundle with the credential.
+ */
+export type KindRole = 'report' | 'faults' | 'steady' | 'history' | 'archive';
+
 export interface EngineConfig {
   /** Identifies the network, 8 bytes (PROTOCOL 1.2). */
   readonly clusterTag: Uint8Array;
@@ -33,6 +43,8 @@ export interface EngineConfig {
    * Kinds of records that the application reads. The node announces them with the protocol's own kinds (PROTOCOL 4.14).
    */
   readonly understoodKinds?: readonly number[];
+  /** The roles of the application's kinds. A kind from `kinds.firstReport` on needs no entry if it is a `report`. */
+  readonly kindRoles?: ReadonlyMap<number, KindRole>;
   /** Names of behaviours of the application that the node announces, each of at most 64 bytes. */
   readonly capabilities?: readonly string[];
   /** Without this function pair, the node neither sends nor reads compressed messages (PROTOCOL 7.1). */

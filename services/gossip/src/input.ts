@@ -76,7 +76,7 @@ export type Input =
     }
   /** This node's labels, metrics or name changed. */
   | { readonly type: 'descriptor-changed'; readonly descriptor: Descriptor }
-  /** Application reports, trust records, conditions or dismissals to publish with the next sample (PROTOCOL 4.5). */
+  /** Application reports, trust records or dismissals to publish with the next sample (PROTOCOL 4.5). */
   | { readonly type: 'records-submitted'; readonly records: readonly SubmittedRecord[] }
   /** Bundles of other nodes that an earlier life of this node stored. They never make their origins alive (PROTOCOL 8.14). */
   | {

@@ -11,7 +11,7 @@ import {
   sampleRecord,
   toyKey,
 } from '../../../test/support/core-rig.js';
-import { kinds } from './format/bundle.js';
+import { kinds } from './format/released-kinds.js';
 import { encodeCapabilities, protocolCapabilities } from './format/capabilities.js';
 import { limits, republishIntervalMs } from './limits.js';
 

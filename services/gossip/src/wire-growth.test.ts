@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { CoreNetwork } from '../../../test/support/core-network.js';
 import { bundleOf, CoreRig, firstBundleOf, helloOf, type ToyKey, toyKey } from '../../../test/support/core-rig.js';
-import { kinds } from './format/bundle.js';
+import { kinds } from './format/released-kinds.js';
 import { decodeCapabilities, encodeCapabilities } from './format/capabilities.js';
 import { decodeMessage, encodeMessage } from './format/codec.js';
 import type { DigestEntry } from './format/message.js';

@@ -2,7 +2,7 @@
  * The wire format in which nodes tell each other which notifications were sent, to avoid duplicates (record kind 8,
  * PROTOCOL 4.10).
  */
-import { compareBytes, encodeUtf8, kinds, limits, Reader, toHex, Writer } from '@starling/gossip/format';
+import { compareBytes, encodeUtf8, limits, Reader, toHex, Writer } from '@starling/gossip/format';
 import type { RecordKind } from './record-kind.js';
 import { codecOf, field } from './fields.js';
 
@@ -43,7 +43,8 @@ export function decodeNotifications(payload: Uint8Array): readonly Notified[] | 
 
 export const notificationsKind: RecordKind<readonly Notified[]> = {
   name: 'notifications',
-  number: kinds.notifications,
+  number: 8,
+  role: 'report',
   priority: 'essential',
   summary: 'The notifications that were sent, so that several senders send each only once.',
   maxBytes: 2 + limits.maxNotified * (keyBytes + 8),

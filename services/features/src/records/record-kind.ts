@@ -1,3 +1,5 @@
+import type { KindRole } from '@starling/gossip';
+
 /**
  * The order in which records get the room of their node:
  * 1. `essential`: the evidence of an outage, and the records that control notifications.
@@ -37,6 +39,8 @@ export interface RecordKind<Value = unknown> {
    * (PROTOCOL 4.5).
    */
   readonly number: number;
+  /** How the engine treats the record. Without a role, the record is an ordinary `report`. */
+  readonly role?: KindRole;
   /** A one-sentence description of the record type, for the generated reference page. */
   readonly summary: string;
   /** The largest payload that a node publishes or accepts. A kind that shrinks is cut to this size. */

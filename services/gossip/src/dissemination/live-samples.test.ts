@@ -11,7 +11,7 @@ import {
   type ToyKey,
   toyKey,
 } from '../../../../test/support/core-rig.js';
-import { kinds } from '../format/bundle.js';
+import { kinds } from '../format/released-kinds.js';
 import { encodeCapabilities, protocolCapabilities } from '../format/capabilities.js';
 import { decodeWatched, encodeWatched } from '../format/watched.js';
 import { limits } from '../limits.js';

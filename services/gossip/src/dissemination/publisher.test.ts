@@ -11,7 +11,7 @@ import {
 import { toyCredential } from '../../../../test/protocol/simulator/src/toy-crypto.js';
 import { limits } from '../limits.js';
 import { decodeDescriptor } from '../format/descriptor.js';
-import { kinds } from '../format/bundle.js';
+import { kinds } from '../format/released-kinds.js';
 import { decodeSample, decodeSlowSample } from '../format/sample.js';
 
 const others = metrics.map((metric) => ({ ...metric, name: 'other' }));

@@ -3,6 +3,7 @@
  * is pending goes into one bundle, which is numbered, encoded, signed and then passes the same admission as bundles of others
  * (docs/develop/architecture.md, "The path of a record").
  */
+import type { KindRole } from '../config.js';
 import {
   appendSignature,
   type BundleRecord,
@@ -28,17 +29,7 @@ import type { WatchedNodes } from './watched-nodes.js';
 /** Room for the header of a bundle, its signature, and kind and length of each record. */
 const bundleOverheadBytes = 512;
 /** Kinds that the driver submits, beside application reports. */
-const submittedKinds: ReadonlySet<number> = new Set([
-  kinds.trust,
-  kinds.conditions,
-  kinds.dismissals,
-  kinds.notifications,
-  kinds.recap,
-]);
-/** Reports about the past. They are large and change rarely, so only a fragmented origin repeats them (PROTOCOL 8.8). */
-const archiveKinds: ReadonlySet<number> = new Set([kinds.recapDetail, kinds.journal, kinds.month, kinds.year]);
-/** Large reports that a node needs right after a start. They may share the credential's bundle, so a renewal repeats them. */
-const steadyKinds: ReadonlySet<number> = new Set([kinds.checkTotals, kinds.entrances, kinds.steadyVotes]);
+const submittedKinds: ReadonlySet<number> = new Set([kinds.trust, kinds.dismissals]);
 /** The budget for all reports of one origin (PROTOCOL 8.8). */
 const maxReportBytes = limits.maxOriginBytes - 2 * limits.maxBundleBytes;
 /** Kinds of an origin that applications cannot use. */
@@ -132,10 +123,11 @@ export class Publisher {
     this.#republishedAtMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** Publishes trust records, conditions, dismissals and application reports with the next sample, unless they are urgent. */
+  /** Publishes trust records, dismissals and application reports with the next sample, unless they are urgent. */
   submitRecords(records: readonly SubmittedRecord[]): void {
     for (const { kind, payload, isUrgent = false, isRoutine = false } of records) {
-      if (!submittedKinds.has(kind) && (kind < kinds.firstReport || kind >= kinds.end)) continue;
+      const role = this.#roleOf(kind);
+      if (role === undefined) continue;
       const isNew = !this.#latestRecords.has(kind);
       if (payload.length > submissionLimits.payloadBytes) {
         this.#context.reportLimitReached('maxBundleBytes');
@@ -146,10 +138,20 @@ export class Publisher {
         else if (!this.#pending.has(kind)) this.#routineKinds.add(kind);
         this.#latestRecords.set(kind, payload);
         this.#pending.set(kind, payload);
-        if (kind === kinds.conditions && (isUrgent || !this.#context.maySaveWork)) this.#listener.onConditionsChanged();
+        if (role === 'faults' && (isUrgent || !this.#context.maySaveWork)) this.#listener.onConditionsChanged();
         if (isUrgent) this.#publishUrgent(kind, payload);
       }
     }
+  }
+
+  /** Returns undefined for a kind that the driver must not submit. */
+  #roleOf(kind: number): KindRole | undefined {
+    const isReport = submittedKinds.has(kind) || (kind >= kinds.firstReport && kind < kinds.end);
+    return this.#context.config.kindRoles?.get(kind) ?? (isReport ? 'report' : undefined);
+  }
+
+  get #hasPendingFaults(): boolean {
+    return [...this.#pending.keys()].some((kind) => this.#roleOf(kind) === 'faults');
   }
 
   /** Before the first sample, the record stays pending: a node must not appear without its descriptor. */
@@ -232,7 +234,7 @@ export class Publisher {
 
   /** Whether something waits that every node should get before the next sample is due (PROTOCOL 8.1, 8.17). */
   get #hasNews(): boolean {
-    if (!this.#context.isLive) return this.#pending.has(kinds.conditions);
+    if (!this.#context.isLive) return this.#hasPendingFaults;
     const hasRecord = [...this.#pending.keys()].some((kind) => !isVolatileKind(kind));
     return hasRecord || this.#isAnswerDue || this.#slowValues !== undefined;
   }
@@ -301,7 +303,7 @@ export class Publisher {
   #takeSlowValues(): MeasuredValues | undefined {
     const { config, nowMs, isIdle } = this.#context;
     const { sampleIntervalMs } = this.#watchedNodes;
-    const isNeeded = this.#pending.has(kinds.descriptor) || this.#pending.has(kinds.conditions);
+    const isNeeded = this.#pending.has(kinds.descriptor) || this.#hasPendingFaults;
     const dueAtMs = this.#slowSampledAtMs + slowSampleEvery * this.measurementIntervalMs - sampleIntervalMs / 2;
     const isLengthened = Math.min(sampleIntervalMs, this.#context.sampleIntervalMs) > config.sampleIntervalMs;
     const waits = !isIdle && !isNeeded && isLengthened && nowMs < dueAtMs;
@@ -424,9 +426,9 @@ export class Publisher {
     const isRenewed = this.#republishedAtMs === Number.NEGATIVE_INFINITY;
     this.#republishedAtMs = this.#context.nowMs;
     for (const [kind, payload] of this.#latestRecords) {
-      // History has a schedule and a budget of its own (PROTOCOL 4.11).
-      const isHistory = kind === kinds.recap || kind === kinds.increment || archiveKinds.has(kind);
-      if (!isHistory && (isRenewed || !steadyKinds.has(kind))) this.#pending.set(kind, payload);
+      const role = this.#roleOf(kind);
+      const isHistory = role === 'history' || role === 'archive';
+      if (!isHistory && (isRenewed || role !== 'steady')) this.#pending.set(kind, payload);
     }
     this.#pending.set(kinds.capabilities, this.#capabilities());
     this.#pending.set(kinds.descriptor, encodeDescriptor(this.#descriptor));
@@ -485,7 +487,7 @@ export class Publisher {
       if (bytes + payload.length > limits.maxBundleBytes || records.length + 1 >= limits.maxRecordsPerBundle) continue;
       if (!hasSample && (kind === kinds.descriptor || kind === kinds.slowSample)) continue;
       // An archive stays current for days, and must not keep an outdated credential in circulation for that long.
-      if (archiveKinds.has(kind) && records.some((record) => record.kind === kinds.credential)) continue;
+      if (this.#roleOf(kind) === 'archive' && records.some((record) => record.kind === kinds.credential)) continue;
       bytes += payload.length;
       records.push({ kind, payload });
       this.#uncompactedKinds.delete(kind);

@@ -9,7 +9,7 @@ import type { Result } from './result.js';
 import { signingInput } from './signature.js';
 import { Writer } from './writer.js';
 
-/** Kinds of records (PROTOCOL 4.5). */
+/** The kinds of records that the protocol defines, and the ranges of the application's kinds (PROTOCOL 4.5). */
 export const kinds = {
   credential: 0,
   descriptor: 1,
@@ -17,10 +17,7 @@ export const kinds = {
   farewell: 3,
   trust: 4,
   slowSample: 5,
-  conditions: 6,
   dismissals: 7,
-  notifications: 8,
-  recap: 9,
   lostPeers: 10,
   watched: 11,
   capabilities: 12,
@@ -29,15 +26,6 @@ export const kinds = {
   /** Kinds from here to `lastVolatile` are for reports that change often: see `isVolatileKind`. */
   firstVolatile: 1_024,
   lastVolatile: 2_047,
-  /** Eight reports, which the engine knows only in order not to republish them (PROTOCOL 8.8). */
-  checkTotals: 53,
-  entrances: 54,
-  steadyVotes: 56,
-  recapDetail: 64,
-  journal: 65,
-  month: 66,
-  year: 67,
-  increment: 1_036,
   /** Kinds from here on are malformed. */
   end: 16_384,
 } as const;

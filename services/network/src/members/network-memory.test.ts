@@ -34,6 +34,7 @@ async function start(): Promise<NetworkMemory> {
   const startedAtMs = Date.now();
   const clock = { now: () => ({ wallMs: Date.now(), monotonicMs: Date.now() - startedAtMs }) };
   const memory = new NetworkMemory({
+    longHistoryKinds: [kinds.month, kinds.year],
     file: {
       read: (parse) => Promise.resolve(file === null ? null : parse(file)),
       write: (text) => {

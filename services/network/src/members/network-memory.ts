@@ -33,6 +33,8 @@ export interface NetworkMemoryOptions {
   readonly replacedOrRemoved: () => readonly NodeId[];
   /** The current bundles of a node in the engine, newest first. */
   readonly bundlesOf: (id: NodeId) => readonly StoredBundle[];
+  /** The application's kinds whose records are large, and are saved only if room is left. */
+  readonly longHistoryKinds?: readonly number[] | undefined;
   readonly feed: (input: Input) => void;
   readonly sampleIntervalMs: number;
   readonly clock: { now(): Now };
@@ -72,7 +74,7 @@ export const memoryFile = { name: 'nodes.json', maxBytes: 8_000_000, content: 'r
  * that the nodes together save all bundles.
  */
 const maxSavedLength = 4_000_000;
-/** Months and years are saved after all other bundles, up to this total, so that they never displace a machine. */
+/** Long histories are saved after all other bundles, up to this total, so that they never displace a machine. */
 const maxLengthWithLongHistory = 5_000_000;
 /** Saves that only refresh the records write this many characters a day, within these bounds of their interval. */
 const refresh = { dailyLength: 4_000_000, minIntervalMs: 30 * 60_000, maxIntervalMs: 12 * 3_600_000 } as const;
@@ -312,14 +314,14 @@ export class NetworkMemory {
     readonly bundles: readonly SavedBundle[];
     readonly longHistory: readonly SavedBundle[];
   }> {
-    const { nodes, bundlesOf, clock } = this.#options;
+    const { nodes, bundlesOf, longHistoryKinds = [], clock } = this.#options;
     const { wallMs, monotonicMs } = clock.now();
     for (const { id, state } of nodes()) {
       const bundles: SavedBundle[] = [];
       const longHistory: SavedBundle[] = [];
       for (const [index, { bundle, createdAtMs, currentKinds }] of bundlesOf(id).entries()) {
         // The newest bundle tells when the node was last heard, so that bundle is always saved.
-        const isLongHistory = index > 0 && currentKinds.every((kind) => kind === kinds.month || kind === kinds.year);
+        const isLongHistory = index > 0 && currentKinds.every((kind) => longHistoryKinds.includes(kind));
         (isLongHistory ? longHistory : bundles).push({
           createdAtMs: Math.round(wallMs - monotonicMs + createdAtMs),
           bytes: Buffer.from(bundle.bytes).toString('base64'),

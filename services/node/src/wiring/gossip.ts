@@ -1,5 +1,6 @@
 /** The engine, the driver that runs it, and the view that its events build. */
 import { recordKinds, type SeedList } from '@starling/features';
+import { longKinds } from '@starling/features/node';
 import {
   createEngine,
   descriptorError,
@@ -90,6 +91,7 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
     nodes: () => view.remembered(random),
     replacedOrRemoved: () => view.replacedOrRemoved(),
     bundlesOf: (id) => engine.bundlesOf(id),
+    longHistoryKinds: Object.values(longKinds).map(({ number }) => number),
     feed: (input) => driver.feed(input),
     sampleIntervalMs: settings.sampleIntervalMs,
     scheduler: base.scheduler,
@@ -193,6 +195,7 @@ function createNodeEngine(
     credential: certificates.current().credential,
     descriptor,
     understoodKinds: [kinds.trust, ...recordKinds.map(({ number }) => number)],
+    kindRoles: new Map(recordKinds.flatMap(({ number, role }) => (role === undefined ? [] : [[number, role]]))),
     capabilities: [protocolCapabilities.asks],
     advertise,
     sampleIntervalMs,

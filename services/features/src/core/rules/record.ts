@@ -1,7 +1,7 @@
 /**
  * The wire format of conditions (record kind 6), which a node raises about its own machine (PROTOCOL 4.8).
  */
-import { encodeUtf8, kinds, limits, Reader, truncateText, Writer } from '@starling/gossip/format';
+import { encodeUtf8, limits, Reader, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../../records/record-kind.js';
 
 /** The severities, from lowest to highest. */
@@ -100,7 +100,8 @@ export function decodeConditions(payload: Uint8Array): readonly Condition[] | nu
 
 export const conditionsKind: RecordKind<readonly Condition[]> = {
   name: 'conditions',
-  number: kinds.conditions,
+  number: 6,
+  role: 'faults',
   priority: 'essential',
   summary: 'What the node finds wrong with its machine; empty when all is well.',
   maxBytes: 1 + limits.maxConditions * (max.idBytes + max.metricBytes + max.textBytes + 31),

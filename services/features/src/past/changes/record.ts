@@ -1,7 +1,7 @@
 /**
  * The wire format of the change journal (record kind 65): a machine's latest changes and users' notes (PROTOCOL 4.19).
  */
-import { kinds, truncateText } from '@starling/gossip/format';
+import { truncateText } from '@starling/gossip/format';
 import type { RecordKind } from '../../records/record-kind.js';
 import { codecOf, field } from '../../records/fields.js';
 import { type Transition, transitionField, unitsField } from './transition.js';
@@ -134,7 +134,8 @@ const journalField = field.object<JournalRecord>({
 
 export const journalKind: RecordKind<JournalRecord> = {
   name: 'journal',
-  number: kinds.journal,
+  number: 65,
+  role: 'archive',
   priority: 'essential',
   summary: 'The newest changes of the machine, such as upgrades and restarts, and the marks that the node took.',
   examples: [

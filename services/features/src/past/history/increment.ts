@@ -2,7 +2,7 @@
  * The wire format of an incremental history update (record kind 1036): a node's values since its last full history
  * snapshot (PROTOCOL 4.11).
  */
-import { kinds, limits, Reader, Writer } from '@starling/gossip/format';
+import { limits, Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../../records/record-kind.js';
 import {
   detailsOf,
@@ -230,7 +230,8 @@ function decodeIncrement(payload: Uint8Array): Increment | null {
 
 export const incrementKind: RecordKind<Increment> = {
   name: 'increment',
-  number: kinds.increment,
+  number: 1_036,
+  role: 'history',
   priority: 'normal',
   summary: 'The values of the series in the recap of the node since that recap.',
   maxBytes:

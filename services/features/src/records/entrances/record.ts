@@ -2,7 +2,6 @@
  * The record in which a node lists the entrances that it requests (PROTOCOL 4.22). The record has no address, and no node
  * sends a request because of another node's record.
  */
-import { kinds } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 import { codecOf, type Field, field } from '../fields.js';
 import { maxCounterTag, maxCounterTags } from './counter-tags.js';
@@ -238,7 +237,8 @@ function keepListed(list: EntranceList, count: number): EntranceList {
 
 export const entrancesKind: RecordKind<EntranceList> = {
   name: 'entrances',
-  number: kinds.entrances,
+  number: 54,
+  role: 'steady',
   priority: 'essential',
   shrinks: { what: 'the details of some entrances', count: countListed, keep: keepListed },
   isEmpty: (list) => entranceCountOf(list) === 0 && list.notes === undefined,

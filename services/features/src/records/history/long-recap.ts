@@ -1,7 +1,7 @@
 /**
  * Month and year records (kinds 66 and 67): means and maxima of the last 30 and 366 days of a machine (PROTOCOL 4.20).
  */
-import { encodeUtf8, kinds, Reader, Writer } from '@starling/gossip/format';
+import { encodeUtf8, Reader, Writer } from '@starling/gossip/format';
 import { packedOverheadBytes, readValues, type PackedValues, writeValues } from './packed-values.js';
 import { maxMetricBytes } from './recap.js';
 import type { RecordKind } from '../record-kind.js';
@@ -115,6 +115,7 @@ function longRecapKind(name: LongSpan, number: number, summary: string): RecordK
   return {
     name,
     number,
+    role: 'archive',
     priority: 'history',
     shrinks: {
       what: `the ${name} of some metrics`,
@@ -133,6 +134,6 @@ function longRecapKind(name: LongSpan, number: number, summary: string): RecordK
   };
 }
 
-export const monthKind = longRecapKind('month', kinds.month, 'Means and maxima of the last 30 days of the machine.');
-export const yearKind = longRecapKind('year', kinds.year, 'Means and maxima of the last 366 days of the machine.');
+export const monthKind = longRecapKind('month', 66, 'Means and maxima of the last 30 days of the machine.');
+export const yearKind = longRecapKind('year', 67, 'Means and maxima of the last 366 days of the machine.');
 export const longKinds: Readonly<Record<LongSpan, RecordKind<LongRecap>>> = { month: monthKind, year: yearKind };

@@ -5,7 +5,7 @@
  * 250 kB/s to the same number. That format must stay for older releases. Newer nodes therefore also publish such
  * flattened series on a logarithmic scale, and prefer these copies.
  */
-import { kinds, limits, Reader, Writer } from '@starling/gossip/format';
+import { limits, Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 import { packedOverheadBytes, readValues, type PackedValues, writeValues } from './packed-values.js';
 import { type Recap, type RecapSeries, recapSteps } from './recap.js';
@@ -111,7 +111,8 @@ export function maxDetailsBytes(valueCount: number): number {
 
 export const recapDetailKind: RecordKind<RecapDetail> = {
   name: 'recap-detail',
-  number: kinds.recapDetail,
+  number: 64,
+  role: 'archive',
   priority: 'history',
   shrinks: firstItemsOf<RecapDetail>('the precise history of some metrics', 'series'),
   isEmpty: ({ series }) => series.length === 0,

@@ -4,7 +4,6 @@
  */
 import {
   fromHex,
-  kinds,
   limits,
   type NodeId,
   nodeIdBytes,
@@ -241,7 +240,8 @@ class LazySeries implements RecapSeries {
 
 export const recapKind: RecordKind<Recap> = {
   name: 'recap',
-  number: kinds.recap,
+  number: 9,
+  role: 'history',
   priority: 'normal',
   shrinks: firstItemsOf<Recap>('the last day of some metrics', 'series'),
   summary: 'The last day of the main metrics of the node, and its incidents of the last week.',

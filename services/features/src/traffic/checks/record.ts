@@ -2,7 +2,7 @@
  * Wire formats for service checks (PROTOCOL 4.22): one node's probe results, called votes, and the list of checks that
  * target the node's own machine.
  */
-import { kinds, Reader, Writer } from '@starling/gossip/format';
+import { Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../../records/record-kind.js';
 import { maxChecks } from '../../core/policy/limits.js';
 import { maxListedEntrances } from '../../records/entrances/record.js';
@@ -100,7 +100,8 @@ export const votesKind: RecordKind<Votes> = {
 
 export const steadyVotesKind: RecordKind<Votes> = {
   name: 'steady-votes',
-  number: kinds.steadyVotes,
+  number: 56,
+  role: 'steady',
   priority: 'essential',
   summary: 'The results of the healthy entrances of a node that has many, which the record `votes` then omits.',
   maxBytes: 8 + 1 + maxListedEntrances * maxVoteBytes,
@@ -259,7 +260,8 @@ const exampleTotals: Totals = { observedSeconds: 86_400, upSeconds: 86_340, dura
 
 export const checkTotalsKind: RecordKind<readonly CheckTotals[]> = {
   name: 'check-totals',
-  number: kinds.checkTotals,
+  number: 53,
+  role: 'steady',
   priority: 'history',
   shrinks: firstItems('the availability of some checks'),
   summary: 'The availability and mean duration over a day, a month and a year of each check that the node probes.',
