@@ -4,7 +4,7 @@ export type * from './link-readings.js';
 export { createLog, type Level, type Log, type LogOptions } from './log.js';
 export { LogOutput } from './log-output.js';
 export * from './scheduler.js';
-export { parseSeed, parseSeeds, type Seed, type SeedList } from './seeds.js';
+export { parseSeed, parseSeeds, type Seed } from './seeds.js';
 export { ignoreSignals, skippedSignals } from './signals.js';
 export * from './setting-readers.js';
 export {
@@ -24,6 +24,7 @@ export {
   variableOf,
 } from './settings.js';
 export { followStalls, type LostTime, StallMeter } from './stall-meter.js';
+export * from './state.js';
 export type * from './stored-file.js';
 export {
   decodeText,

@@ -34,11 +34,3 @@ function hostOf(text: string): Seed | null {
   if (isIP(host) === 4) return { type: 'address', address: `${host}:${port}` };
   return dnsName.test(host) && !/^[\d.]+$/.test(host) ? { type: 'name', name: host, port } : null;
 }
-
-/** The seeds that an operator has signed (PROTOCOL 6.12). */
-export interface SeedList {
-  /** The seeds that every node uses, each as in `STARLING_SEEDS`. */
-  readonly seeds: readonly string[];
-  /** Earlier seeds, which a node no longer uses even if its settings name them. */
-  readonly retired: readonly string[];
-}

@@ -22,6 +22,7 @@ export { decodeMessage, encodeMessage } from './codec.js';
 export * from './credential.js';
 export * from './credential-check.js';
 export * from './descriptor.js';
+export * from './entries.js';
 export * from './exchange.js';
 export * from './farewell.js';
 export type * from './message.js';
@@ -30,6 +31,7 @@ export { Reader } from './reader.js';
 export { type RejectionReason, rejectionReasons } from './rejection-reason.js';
 export { kinds } from './released-kinds.js';
 export type { Result } from './result.js';
+export * from './revocations.js';
 export {
   decodeSample,
   decodeSlowSample,
@@ -43,6 +45,7 @@ export {
   viewDigestBytes,
   pickMultiples,
 } from './sample.js';
+export * from './seed-list.js';
 export * from './signature.js';
 export * from './spiffe-id.js';
 export * from './trust.js';

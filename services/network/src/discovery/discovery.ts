@@ -3,7 +3,7 @@
  * for its last good addresses (PROTOCOL 6.2).
  */
 import { Resolver } from 'node:dns/promises';
-import type { Address } from '@starling/gossip';
+import type { Address, SeedList } from '@starling/gossip';
 import {
   AddressMemory,
   addressMemoryLimits,
@@ -12,7 +12,6 @@ import {
   parseSeed,
   resolveWithSystem,
   type Seed,
-  type SeedList,
 } from '@starling/runtime';
 
 /** Returns the IP literals of a name. Rejects when there are none. */
