@@ -71,5 +71,5 @@ it('no file of the features imports upwards or sideways, not even a type', () =>
     return rule === null ? [] : `${importer} ${rule}: ${imported}`;
   });
   expect(imports.length).toBeGreaterThan(1_000);
-  expect(violations, 'Move the shared thing down, or use a hook of the feature context').toEqual([]);
+  expect(violations, 'Move the shared thing down, or pass it in node-features.ts').toEqual([]);
 });

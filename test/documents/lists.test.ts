@@ -21,7 +21,7 @@ const receiverFiles = readdirSync(receiverFolder).filter((file) =>
 );
 
 it.each([
-  ['node-features.ts', features, featureFiles('node.ts', /export const \w+Feature(With)?\b/)],
+  ['node-features.ts', features, featureFiles('node.ts', /export const \w+Feature\b/)],
   ['record-kinds.ts', features, featureFiles('record.ts', /export const \w+Kind\b/)],
   ['index.ts', commands, readdirSync(commands).filter((file) => /^(?!index)[\w-]+\.ts$/.test(file))],
   ['index.ts', receiverFolder, receiverFiles],

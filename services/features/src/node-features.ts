@@ -1,51 +1,185 @@
-/** The list of the features that a node runs, one line each. No feature may depend on the order in which they start. */
-import { changesDuring } from './past/changes/during.js';
-import { checksFeatureWith } from './traffic/checks/node.js';
-import { clusterCheckRows } from './kubernetes/cluster-health/rows.js';
-import { openEntranceSource, sourceSettings } from './traffic/entrances/node.js';
-import { countExpected } from './host/expectations/scope.js';
-import { coverageFeatureWith } from './alerting/gaps/node.js';
-import { findExpectedPort } from './host/expectations/expected-ports.js';
+/**
+ * The diagram of the monitor: its features, and what each feature gets besides the context. A feature can use only what the
+ * node gives, and what an earlier line has returned, so a wrong order does not compile.
+ */
+import { coverageFeature } from './alerting/gaps/node.js';
+import { notificationsFeature } from './alerting/notifications/node.js';
 import { watchSentMessages } from './alerting/notifications/sent-messages.js';
-import { reportsFeatureWith } from './past/reports/node.js';
 import { silencedLabelKeys } from './alerting/silences/label-keys.js';
-import { workloadsFeatureWith } from './kubernetes/workloads/node.js';
+import { silencesFeature } from './alerting/silences/node.js';
+import { graphFeature } from './core/causes/node.js';
+import { listFeatures } from './core/feature-list.js';
+import type { Findings } from './core/findings.js';
+import { policyFeature } from './core/policy/node.js';
+import { handoverFeature } from './core/replicated/handover.js';
+import { conditionsFeature } from './core/rules/node.js';
+import { consumersFeature } from './host/consumers/node.js';
+import { dockerFeature } from './host/docker/node.js';
+import { findExpectedPort } from './host/expectations/expected-ports.js';
+import { expectationsFeature } from './host/expectations/node.js';
+import { countExpected } from './host/expectations/scope.js';
+import { resourcesFeature } from './host/forecasts/node.js';
+import { jobsFeature } from './host/jobs/node.js';
+import { appMetricsFeature } from './host/metrics/applications/node.js';
+import { chartGapsFeature } from './kubernetes/chart-gaps.js';
+import { clusterHealthFeature } from './kubernetes/cluster-health/node.js';
+import { clusterCheckRows } from './kubernetes/cluster-health/rows.js';
+import { machinesFeature } from './kubernetes/machines/node.js';
+import { containersFeature } from './kubernetes/pods/node.js';
+import { workloadsFeature } from './kubernetes/workloads/node.js';
+import { meshFeature } from './members/links/node.js';
+import { membershipFeature } from './members/presence/node.js';
+import { restartsFeature } from './members/restarts/node.js';
+import { revocationsFeature } from './members/revocations/node.js';
+import { seedsFeature } from './members/seeds/node.js';
+import { tracesFeature } from './members/traces/node.js';
+import { changesDuring } from './past/changes/during.js';
+import { changesFeature } from './past/changes/node.js';
+import { longHistoryFeature } from './past/history/long/node.js';
+import { historyFeature } from './past/history/node.js';
+import { reportsFeature } from './past/reports/node.js';
+import { seriesFeature } from './past/series/node.js';
+import { checksFeature } from './traffic/checks/node.js';
+import { containerLinksFeature } from './traffic/dependencies/containers/node.js';
+import { dependenciesFeature } from './traffic/dependencies/node.js';
+import { examinationFeature, podExaminationFeature, trailFeature } from './traffic/examination/node.js';
+import { requestsFeature } from './traffic/requests/node.js';
 
-// A feature that needs a function of one other feature gets that function here, and not through the context.
-export const checksFeature = checksFeatureWith(clusterCheckRows, {
-  settings: sourceSettings,
-  open: (context) => openEntranceSource(context, (port) => findExpectedPort(context, port)),
+/** The node calls the hooks in this order. */
+const features = {
+  handover: handoverFeature,
+  policy: policyFeature,
+  appMetrics: appMetricsFeature,
+  changes: changesFeature,
+  chartGaps: chartGapsFeature,
+  checks: checksFeature,
+  clusterHealth: clusterHealthFeature,
+  conditions: conditionsFeature,
+  consumers: consumersFeature,
+  containerLinks: containerLinksFeature,
+  containers: containersFeature,
+  coverage: coverageFeature,
+  dependencies: dependenciesFeature,
+  docker: dockerFeature,
+  examination: examinationFeature,
+  expectations: expectationsFeature,
+  graph: graphFeature,
+  history: historyFeature,
+  jobs: jobsFeature,
+  longHistory: longHistoryFeature,
+  machines: machinesFeature,
+  membership: membershipFeature,
+  mesh: meshFeature,
+  notifications: notificationsFeature,
+  podExamination: podExaminationFeature,
+  reports: reportsFeature,
+  requests: requestsFeature,
+  resources: resourcesFeature,
+  restarts: restartsFeature,
+  revocations: revocationsFeature,
+  seeds: seedsFeature,
+  series: seriesFeature,
+  silences: silencesFeature,
+  traces: tracesFeature,
+  trail: trailFeature,
+  workloads: workloadsFeature,
+};
+
+// Timers that are due together run in the order of the starts, so a moved line can shift the times in the fleet's stories.
+export const nodeFeatures = listFeatures(features, async (start, node, evaluator: Findings) => {
+  const { questions, nodesWithout, isRevoked, isWatched, probes, links, storage, registry, history } = node;
+  const { explanations, lookForCause, blockStorage, beginLongLoop, retire, retireSelf } = node;
+  const { findings, graph, problems, lastFindings, lastGraph, loggedIncidents, adoptIncidents, exceptions } =
+    evaluator.results;
+
+  const { handOver } = await start.handover({ questions });
+  const { policy, noteLapse } = await start.policy({ nodesWithout });
+  evaluator.consult({ policy });
+  const { storedSeries } = await start.series({
+    handOver,
+    questions,
+    nodesWithout,
+    history,
+    blockStorage,
+    beginLongLoop,
+  });
+  const { rule } = await start.conditions({ policy, storedSeries, explanations });
+  evaluator.consult({ rule });
+
+  await start.appMetrics({ probes });
+  await start.changes({ policy, rule, graph, lastFindings });
+  await start.chartGaps();
+  const { checks, checkResults, siteTimeline, provideSuccesses } = await start.checks({
+    policy,
+    handOver,
+    findings,
+    graph,
+    lastFindings,
+    lastGraph,
+    lookForCause,
+    probes,
+    registry,
+    findExpectedPort,
+    builtInChecks: clusterCheckRows,
+  });
+  await start.clusterHealth({ probes });
+  await start.consumers({ rule, isWatched, registry });
+  await start.containerLinks();
+  await start.containers();
+  const { gapCount } = await start.coverage({
+    policy,
+    findings,
+    registry,
+    countExpected,
+    startBlindSpots: node.startBlindSpots,
+  });
+  await start.dependencies({ lookForCause, probes, dial: node.dial });
+  await start.docker();
+  await start.examination({ handOver, findings, graph });
+  await start.expectations({ policy, rule, graph, probes });
+  await start.graph({ policy, findings, graph });
+  await start.history({ nodesWithout, storage });
+  await start.jobs();
+  const { ownLongHistory } = await start.longHistory({ policy, storage });
+  await start.machines({ handOver, loggedIncidents, adoptIncidents, retire });
+  await start.membership({ policy, lastFindings, links, retire, retireSelf });
+  await start.mesh({ policy, rule, findings, nodesWithout, links });
+  const { explainEnd } = await start.restarts();
+  const { isAnnounced } = await start.notifications({
+    policy,
+    noteLapse,
+    gapCount,
+    explainEnd,
+    findings,
+    problems,
+    exceptions,
+    nodesWithout,
+    storage,
+    registry,
+    openReceiverTransport: node.openReceiverTransport,
+  });
+  evaluator.consult({ isAnnounced });
+  await start.podExamination({ findings, graph });
+  await start.reports({
+    noteLapse,
+    checkResults,
+    siteTimeline,
+    findings,
+    lastGraph,
+    loggedIncidents,
+    history,
+    isRevoked,
+    allIncidents: () => node.withSignedIncidents(evaluator.incidents()),
+    changesOf: changesDuring,
+    watchMessages: watchSentMessages,
+  });
+  await start.requests({ policy, handOver, provideSuccesses, lastFindings, isWatched, probes, registry });
+  await start.resources();
+  await start.revocations({ noteLapse, nodesWithout, isRevoked, setRevoked: node.setRevoked });
+  await start.seeds({ noteLapse, nodesWithout, setSeeds: node.setSeeds });
+  await start.silences({ policy, noteLapse, findings, problems, exceptions, nodesWithout, isRevoked });
+  await start.traces({ nodesWithout });
+  await start.trail();
+  await start.workloads({ policy, handOver, findings, lastFindings, silencedLabelKeys });
+  return { checks, ownLongHistory };
 });
-export const coverageFeature = coverageFeatureWith(countExpected);
-export const reportsFeature = reportsFeatureWith(changesDuring, watchSentMessages);
-export const workloadsFeature = workloadsFeatureWith(silencedLabelKeys);
-
-export { chartGapsFeature } from './kubernetes/chart-gaps.js';
-export { appMetricsFeature } from './host/metrics/applications/node.js';
-export { clusterHealthFeature } from './kubernetes/cluster-health/node.js';
-export { conditionsFeature } from './core/rules/node.js';
-export { consumersFeature } from './host/consumers/node.js';
-export { containersFeature } from './kubernetes/pods/node.js';
-export { expectationsFeature } from './host/expectations/node.js';
-export { historyFeature } from './past/history/node.js';
-export { longHistoryFeature } from './past/history/long/node.js';
-export { seriesFeature } from './past/series/node.js';
-export { jobsFeature } from './host/jobs/node.js';
-export { dependenciesFeature } from './traffic/dependencies/node.js';
-export { machinesFeature } from './kubernetes/machines/node.js';
-export { membershipFeature } from './members/presence/node.js';
-export { meshFeature } from './members/links/node.js';
-export { notificationsFeature } from './alerting/notifications/node.js';
-export { resourcesFeature } from './host/forecasts/node.js';
-export { restartsFeature } from './members/restarts/node.js';
-export { requestsFeature } from './traffic/requests/node.js';
-export { silencesFeature } from './alerting/silences/node.js';
-export { revocationsFeature } from './members/revocations/node.js';
-export { tracesFeature } from './members/traces/node.js';
-export { seedsFeature } from './members/seeds/node.js';
-export { changesFeature } from './past/changes/node.js';
-export { policyFeature } from './core/policy/node.js';
-export { graphFeature } from './core/causes/node.js';
-export { examinationFeature, podExaminationFeature, trailFeature } from './traffic/examination/node.js';
-export { dockerFeature } from './host/docker/node.js';
-export { containerLinksFeature } from './traffic/dependencies/containers/node.js';

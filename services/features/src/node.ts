@@ -1,18 +1,7 @@
 /** The parts of the features that need Node.js. */
-import type { Feature } from './core/feature.js';
-import * as listedFeatures from './node-features.js';
-
-/**
- * All features by name, such as `conditions`. The policy feature comes first, since others read the policy when they
- * start.
- */
-export const nodeFeatures: ReadonlyMap<string, Feature> = new Map(
-  Object.entries<Feature>(listedFeatures)
-    .sort(([a], [b]) => Number(b === 'policyFeature') - Number(a === 'policyFeature'))
-    .map(([name, feature]) => [name.replace(/Feature$/, ''), feature]),
-);
-
 export * from './core/feature.js';
+export * from './core/feature-list.js';
+export type * from './core/needs.js';
 export type * from './core/block-storage.js';
 export { readQueryTime } from './core/query-time.js';
 export { SeriesRecorder } from './core/series-recorder.js';
@@ -43,7 +32,6 @@ export type { PageRequest, ProbeRequest, ProbeResult as ServiceProbeResult, Prob
 export { isPrivateAddress } from './platform/probes/address-guard.js';
 export { openSystemProbes } from './platform/probes/system-probes.js';
 export { probeSettings } from './platform/probes/settings.js';
-export { Handover } from './core/replicated/handover.js';
 export { isEntrySignature } from './core/replicated/node.js';
 export type * from './core/links.js';
 export { recapDetailKind, withDetail } from './records/history/recap-detail.js';

@@ -2,13 +2,13 @@
 import { readFileSync } from 'node:fs';
 import {
   Findings,
-  nodeFeatures,
   openMachine,
   openReceiverClient,
   openSystemHost,
   withOwnAddress,
   openSystemProbes,
 } from '@starling/features/node';
+import { nodeFeatures } from '@starling/features/node-features';
 import { formatHostPort, parseSeeds } from '@starling/runtime';
 import { createRandom, openIdentity, StateFile, systemClock, systemScheduler } from '@starling/network';
 import { blockFilesIn } from './block-files.js';
@@ -141,7 +141,7 @@ async function startParts(base: NodeBase, unsaved: UnsavedFiles, onStop: (stop: 
   onStop(() => incidents.stop(clock.now()));
   onStop(() => features.stop());
   const { registry } = endpoint.metrics;
-  await features.start(base.features ?? nodeFeatures, base, {
+  const { checks } = await features.start(base.features ?? nodeFeatures, findings, base, {
     labels,
     engine,
     driver,
@@ -150,7 +150,6 @@ async function startParts(base: NodeBase, unsaved: UnsavedFiles, onStop: (stop: 
     revoked,
     setSeeds,
     certificates,
-    findings,
     registry,
   });
 
@@ -186,7 +185,7 @@ async function startParts(base: NodeBase, unsaved: UnsavedFiles, onStop: (stop: 
     api,
     deprecated,
     measuring,
-    checks: () => features.checks(),
+    checks: () => checks?.() ?? [],
   });
 
   await memory.start();

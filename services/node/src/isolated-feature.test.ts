@@ -4,14 +4,14 @@ import { createView, findingsOfView, other, self } from '../../../test/support/n
 import { MemoryDirectory, VirtualTime } from '../../features/src/platform/virtual-time.fixture.js';
 import { featureFailureMs, type IsolatedParts, startIsolated } from './isolated-feature.js';
 
-async function run(feature: RunningFeature) {
+async function run(feature: RunningFeature & { offers?: object }, fallbacks?: object) {
   const { now, view, apply } = createView();
   const error = vi.fn();
   let parts!: IsolatedParts;
   const time = new VirtualTime();
   const { storage, texts } = new MemoryDirectory(time);
   const { scheduler } = time;
-  const options = { name: 'reboot', self, clock: { now: () => now }, scheduler, storage, log: { error } };
+  const options = { name: 'reboot', self, clock: { now: () => now }, scheduler, storage, log: { error }, fallbacks };
   const isolated = await startIsolated((given) => ((parts = given), feature), options);
   const findings = findingsOfView(view);
   findings.add(isolated);
@@ -47,6 +47,33 @@ it.each([
   guard(work);
   await new Promise((resolve) => setImmediate(resolve));
   expect(causes()).toEqual(['missing', 'feature-failed']);
+});
+
+it('an offered function that throws is a finding of its provider, and its caller gets the fallback', async () => {
+  const fallback = (name: string) => `no ${name}`;
+  const { isolated, causes } = await run(
+    { offers: { works: () => undefined, fails: fail } },
+    { works: fallback, fails: fallback },
+  );
+  expect(isolated.offers['works']?.('rule')).toBeUndefined();
+  expect(causes()).toEqual(['missing']);
+  expect(isolated.offers['fails']?.('rule')).toBe('no rule');
+  expect(causes()).toEqual(['missing', 'feature-failed']);
+});
+
+it('a finder that reads the findings gets the previous findings, even if these are outdated', async () => {
+  const { findings, causes } = await run({});
+  causes();
+  const seen: string[] = [];
+  findings.add({
+    findings: () => {
+      findings.invalidate();
+      seen.push(...findings.results.findings().map(({ cause }) => cause));
+      return [];
+    },
+  });
+  findings.current();
+  expect(seen).toEqual(['missing']);
 });
 
 it('an error in scheduled work of a feature is a finding', async () => {

@@ -1,28 +1,39 @@
 /** Keeps an error in one feature from ending the node or hiding the findings of the others. */
 import type { FinderView, FindingDraft } from '@starling/features';
-import { type FeatureContext, openState, type RunningFeature, type State, TaskGroup } from '@starling/features/node';
+import {
+  type FeatureContext,
+  type Needs,
+  openState,
+  type RunningFeature,
+  type Started,
+  type State,
+  TaskGroup,
+} from '@starling/features/node';
 import type { NodeId, Now } from '@starling/gossip';
 import type { Log } from '@starling/runtime';
 
 /** The parts of the context of which each feature has its own instance. */
 export type IsolatedParts = Pick<FeatureContext, 'guard' | 'scheduler' | 'state'>;
 
-export interface IsolationOptions extends Pick<FeatureContext, 'scheduler' | 'storage'> {
+export interface IsolationOptions extends Needs<'scheduler' | 'storage'> {
   /** The name of the feature, for people. */
   readonly name: string;
   readonly self: NodeId;
   readonly clock: { now(): Now };
   readonly log: Pick<Log, 'error'>;
+  readonly fallbacks?: object | undefined;
 }
+
+type Offers = Readonly<Record<string, (...parameters: unknown[]) => unknown>>;
 
 /** A feature counts as failed until it has run this long without an error. */
 export const featureFailureMs = 5 * 60_000;
 
 /** A call that throws has no result. The feature is called again next time, and its failure is a finding meanwhile. */
 export async function startIsolated(
-  start: (parts: IsolatedParts) => RunningFeature | Promise<RunningFeature>,
-  { name, self, clock, scheduler, storage, log }: IsolationOptions,
-): Promise<RunningFeature> {
+  start: (parts: IsolatedParts) => Started<{ readonly offers?: object }>,
+  { name, self, clock, scheduler, storage, log, fallbacks = {} }: IsolationOptions,
+): Promise<RunningFeature & { readonly offers: Offers }> {
   /** `sinceMs` is Unix time, `lastMs` is on the monotonic clock. */
   let failure: { readonly message: string; readonly sinceMs: number; readonly lastMs: number } | null = null;
 
@@ -38,14 +49,14 @@ export async function startIsolated(
     failure = { message, sinceMs: earlier?.sinceMs ?? wallMs, lastMs: monotonicMs };
   };
 
-  const attempt = <Result>(call: () => Result): Result | undefined => {
+  const attempt = <Result>(call: () => Result, fallback?: () => Result): Result | undefined => {
     try {
       const result = call();
       if (result instanceof Promise) result.catch(onError);
       return result;
     } catch (error) {
       onError(error);
-      return undefined;
+      return fallback?.();
     }
   };
 
@@ -86,9 +97,9 @@ export async function startIsolated(
   });
   return {
     ...feature,
+    offers: isolateOffers((feature.offers ?? {}) as Offers, fallbacks as Offers, attempt),
     findings: (view) => [...(attempt(() => feature.findings?.(view)) ?? []), ...failureFindings(view)],
     review: (findings, view, graph) => attempt(() => feature.review?.(findings, view, graph)) ?? findings,
-    explainEnd: (finding) => attempt(() => feature.explainEnd?.(finding)) ?? finding,
     // The graph asks each of its parts about each subject, so a feature without edges must not add a part.
     ...(feature.graph && {
       graph: (view) => {
@@ -109,7 +120,6 @@ export async function startIsolated(
     }),
     lookForCause: (subjects) => attempt(() => feature.lookForCause?.(subjects)),
     lookForHarm: (testTimeOf) => attempt(() => feature.lookForHarm?.(testTimeOf)),
-    checks: () => attempt(() => feature.checks?.()) ?? [],
     readings: () => attempt(() => feature.readings?.()) ?? [],
     ...(feature.series && { series: () => attempt(() => feature.series?.()) ?? [] }),
     explainCondition: (...condition) => attempt(() => feature.explainCondition?.(...condition)),
@@ -122,4 +132,20 @@ export async function startIsolated(
       await Promise.all(states.map((state) => state.save()));
     },
   };
+}
+
+function isolateOffers(
+  offers: Offers,
+  fallbacks: Offers,
+  attempt: (call: () => unknown, fallback: () => unknown) => unknown,
+): Offers {
+  const isolated = Object.entries(offers).map(([name, offer]): [string, Offers[string]] => [
+    name,
+    (...parameters) =>
+      attempt(
+        () => offer(...parameters),
+        () => fallbacks[name]?.(...parameters),
+      ),
+  ]);
+  return Object.fromEntries(isolated);
 }

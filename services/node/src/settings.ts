@@ -2,13 +2,8 @@
  * The settings of a node: one table, read from the environment and from flags. All errors are reported together. A value that
  * no operator would change is a constant in a limits file instead.
  */
-import {
-  nodeFeatures,
-  probeSettings,
-  type SettingTable,
-  readCollectorNames,
-  withoutQuery,
-} from '@starling/features/node';
+import { probeSettings, type SettingTable, readCollectorNames, withoutQuery } from '@starling/features/node';
+import { nodeFeatures } from '@starling/features/node-features';
 import { isIP } from 'node:net';
 import { hostname } from 'node:os';
 import { type Address, type Result, truncateText } from '@starling/gossip';
@@ -266,7 +261,9 @@ const ownSettings = {
 } as const;
 
 const featureSettings: SettingTable = Object.fromEntries(
-  [...nodeFeatures.values(), { settings: probeSettings }].flatMap(({ settings = {} }) => Object.entries(settings)),
+  [...Object.values(nodeFeatures.features), { settings: probeSettings }].flatMap(({ settings = {} }) =>
+    Object.entries(settings),
+  ),
 );
 
 /** In the order of the reference. */

@@ -30,7 +30,7 @@ import { revokedFinding } from '../../../services/features/src/members/revocatio
 import { lostSendersKind } from '../../../services/features/src/alerting/notifications/lost-senders-record.js';
 import { notificationsKind } from '../../../services/features/src/records/notification-records.js';
 import { restartsKind } from '../../../services/features/src/records/restarts-record.js';
-import { type IsolationOptions, startIsolated } from '../../../services/node/src/isolated-feature.js';
+import { startIsolated } from '../../../services/node/src/isolated-feature.js';
 import {
   clientId,
   machineId,
@@ -44,6 +44,7 @@ import {
   sinceMs,
   viewOf,
 } from './scene.js';
+import { MemoryDirectory, VirtualTime } from '../../../services/features/src/platform/virtual-time.fixture.js';
 
 const lost = { state: 'failed', missingSince: since, ageSeconds: 600 } as const;
 const lostPorts = { what: 'ports', reason: '/proc/net/tcp: EACCES', reasonName: 'unreadable', sinceMs, isLost: true };
@@ -169,12 +170,12 @@ async function failedFeature(): Promise<Finder> {
   const options = {
     name: 'checks',
     self: machineId,
-    clock: { now: () => ({ wallMs: sinceMs, monotonicMs: 0 }) },
+    ...new MemoryDirectory(new VirtualTime(sinceMs)).context,
     log: { error: String },
   };
   const findings = (): never => {
     throw new Error('out of range');
   };
-  const feature = await startIsolated(() => ({ findings }), options as unknown as IsolationOptions);
+  const feature = await startIsolated(() => ({ findings }), options);
   return (view) => feature.findings?.(view) ?? [];
 }

@@ -222,6 +222,7 @@ function replicaSample(
       self: { id: nodeId, cluster: 'starling' },
       network: { statuses: () => [], record: () => undefined, onRecord: () => undefined },
       publish: () => undefined,
+      noteLapse: () => undefined,
       state: (declaration) => openState(declaration, file, scheduler),
       scheduler,
       guard: (work: () => unknown) => void work(),

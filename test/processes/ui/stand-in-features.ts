@@ -23,7 +23,8 @@ import { expectationHandlers } from '../../../services/features/src/host/expecta
 import { countExpected } from '../../../services/features/src/host/expectations/scope.js';
 import { coverageHandlers } from '../../../services/features/src/alerting/gaps/coverage.js';
 import type { RetireRequests } from '../../../services/features/src/host/expectations/retire-requests.js';
-import type { FeatureContext } from '../../../services/features/src/core/feature.js';
+import type { PolicyInForce } from '../../../services/features/src/core/policy/policy.js';
+import { contextOf } from '../../../services/features/src/core/context.fixture.js';
 import { Deliveries } from '../../../services/features/src/alerting/notifications/deliveries.js';
 import { keyOf } from '../../../services/features/src/alerting/notifications/told-counts.js';
 import { listGraph } from '../../../services/features/src/core/causes/listing.js';
@@ -109,15 +110,9 @@ export function featuresOf(
     );
     findings.add({ review: (present, view) => deliveries.annotate(present, view), reviewStage: 'annotate' });
   }
-  const policy = (): unknown => ({ checks: [...(shop?.assignment.keys() ?? [])] });
-  // The routes that only read need no other part of the context.
-  const context = {
-    network: state,
-    self,
-    clock: state,
-    policy,
-    graph: () => findings.graph(),
-  } as unknown as FeatureContext;
+  // The list of gaps reads only the checks of the policy.
+  const policy = (): PolicyInForce => ({ checks: [...(shop?.assignment.keys() ?? [])] }) as unknown as PolicyInForce;
+  const context = { ...contextOf({ self: { id: self.id, name: self.name } }), network: state, clock: state, policy, graph: () => findings.graph() };
   const { listExpectations } = expectationHandlers(context, {} as RetireRequests);
   const listChecks = (): ChecksResponse => {
     const view = finderViewOf({ asOf: state.asOf(), nodes: state.statuses(), record: state.record.bind(state) });
@@ -164,5 +159,7 @@ export function featuresOf(
         : { state: 'elsewhere', isCordoned: false, taints: [] },
     getNetwork: () => ({ asOf: state.asOf(), nodes: [], zones: [], badLinks: network.badLinks(), findings: [] }),
   };
-  return { findings, handlers: { ...handlers, ...reportHandlersOf({ self, state }, findings, handlers) } };
+  const checkResults = (name: string): CheckResult[] =>
+    listChecks().checks.flatMap((check) => (check.name === name ? recentResultsOf(check) : []));
+  return { findings, handlers: { ...handlers, ...reportHandlersOf({ self, state }, findings, checkResults) } };
 }

@@ -97,7 +97,7 @@ export function seriesHandlersOf(
   const sources = {
     clock,
     network: state,
-    past: { history: async (...args: Parameters<typeof state.history>) => state.history(...args) },
+    history: async (...args: Parameters<typeof state.history>) => state.history(...args),
   };
   return seriesHandlers({
     ...sources,

@@ -132,7 +132,7 @@ export class Shop {
   async chart(query: Record<string, string>, silent: string | null): Promise<SeriesResponse> {
     const nodes = machineNames.map((name) => ({ id: name, name, state: 'alive' }) as NodeStatus);
     const network = { asOf: () => ({ node: 'a', name: 'a', time: '' }), statuses: () => nodes, metrics: () => ({}) };
-    const sources = { clock: this.clock, network, past: { history: () => Promise.resolve([]) } };
+    const sources = { clock: this.clock, network, history: () => Promise.resolve([]) };
     const scheduler = { after: () => ({ cancel: () => undefined }) };
     const ask: Parameters<typeof seriesHandlers>[0]['asker']['ask'] = async (asked, question) => {
       const payloads = new Map<string, Uint8Array>();

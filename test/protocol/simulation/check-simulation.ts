@@ -113,7 +113,8 @@ export class CheckSimulation {
       }),
       clock: { now },
       scheduler,
-      past: { findings: () => [], graph: () => new Graph({ nodes: [] }, []) },
+      lastFindings: () => [],
+      lastGraph: () => new Graph({ nodes: [] }, []),
       lookForCause: () => undefined,
       probe: async (check) => {
         this.probes.push({ host, check: check.name });

@@ -1,22 +1,21 @@
 import { expect, it } from 'vitest';
-import { type BlindSpot, noteBlindSpot, noteCut, noteRead, type SightMemory, startBlindSpots } from './blind-spots.js';
+import { type BlindSpot, BlindSpots, noteBlindSpot, noteCut, noteRead, type SightMemory } from './blind-spots.js';
+import { unused } from './context.fixture.js';
 
 const minuteMs = 60_000;
 
 function startNode(saved: SightMemory | null = null) {
   const published: (readonly BlindSpot[])[] = [];
-  const context = {
-    network: {},
-    publish: (_kind: unknown, value: unknown) => void published.push(value as BlindSpot[]),
-  };
+  const blindSpots = new BlindSpots((_kind, value) => void published.push(value as BlindSpot[]));
+  const context = { blindSpots };
   const timers: (() => unknown)[] = [];
   let nowMs = 0;
   const surroundings = {
     clock: { now: () => ({ monotonicMs: nowMs, wallMs: 1_000 + nowMs }) },
-    scheduler: { after: (_delayMs: number, work: () => unknown) => timers.push(work) },
+    scheduler: { after: (_delayMs: number, work: () => unknown) => (timers.push(work), { cancel: unused }) },
     onChange: () => undefined,
   };
-  const memory = startBlindSpots(context, surroundings as never, saved);
+  const memory = blindSpots.start(surroundings, saved);
   /** Reads the ports once a minute. */
   const read = (minutes: number, error: string | null): void => {
     for (let minute = 0; minute < minutes; minute++, nowMs += minuteMs) noteRead(context, 'ports', error);

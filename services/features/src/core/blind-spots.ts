@@ -68,15 +68,16 @@ export interface SightMemory {
   readonly spots: readonly BlindSpot[];
 }
 
-type Owner = Pick<FeatureContext, 'publish'> & { readonly network: object };
+type Owner = Pick<FeatureContext, 'blindSpots'>;
 
-interface Surroundings extends Pick<FeatureContext, 'clock' | 'scheduler'> {
+interface Surroundings extends Pick<FeatureContext, 'clock'> {
+  readonly scheduler: Pick<FeatureContext['scheduler'], 'after'>;
   /** Called when the memory has changed. */
   readonly onChange: () => void;
 }
 
-class BlindSpots {
-  readonly #publish: Owner['publish'];
+export class BlindSpots {
+  readonly #publish: FeatureContext['publish'];
   readonly #spots = new Map<string, BlindSpot>();
   readonly #watched = new Set<string>();
   /** The monotonic time of the first of the present good or failed reads of each source. */
@@ -87,16 +88,12 @@ class BlindSpots {
   readonly #unconfirmed = new Map<string, object>();
   #surroundings: Surroundings | undefined;
 
-  constructor(publish: Owner['publish']) {
+  constructor(publish: FeatureContext['publish']) {
     this.#publish = publish;
   }
 
-  get memory(): SightMemory {
-    return { watched: [...this.#watched], spots: [...this.#spots.values()] };
-  }
-
-  /** Other features may have noted blind spots before this call. */
-  start(surroundings: Surroundings, saved: SightMemory | null): void {
+  /** Gives the list its clock and its past, and returns a function that reads its memory. The list may have entries. */
+  start(surroundings: Surroundings, saved: SightMemory | null): () => SightMemory {
     this.#surroundings = surroundings;
     for (const what of saved?.watched ?? []) this.#watched.add(what);
     for (const spot of saved?.spots ?? []) {
@@ -110,6 +107,7 @@ class BlindSpots {
     // A blind spot that appears later is a new one.
     if (this.#earlierStartsMs.size > 0)
       surroundings.scheduler.after(unconfirmedMs, () => this.#earlierStartsMs.clear());
+    return () => ({ watched: [...this.#watched], spots: [...this.#spots.values()] });
   }
 
   set(what: string, reason: string, reasonName: GapReasonName, isLoss = false): void {
@@ -203,26 +201,6 @@ class BlindSpots {
   }
 }
 
-/** The features of one node share its `network`, so that object identifies the node's list. */
-const spotsByNode = new WeakMap<object, BlindSpots>();
-
-function spotsOf({ network, publish }: Owner): BlindSpots {
-  const spots = spotsByNode.get(network) ?? new BlindSpots(publish);
-  spotsByNode.set(network, spots);
-  return spots;
-}
-
-/** Gives the list of this node its clock and its past. Returns a function that reads the present memory. */
-export function startBlindSpots(
-  owner: Owner,
-  surroundings: Surroundings,
-  saved: SightMemory | null,
-): () => SightMemory {
-  const spots = spotsOf(owner);
-  spots.start(surroundings, saved);
-  return () => spots.memory;
-}
-
 /**
  * Adds, changes or removes one blind spot of this node, which is only listed. A call that changes nothing publishes nothing.
  * @param reason null if the node knows of no obstacle
@@ -233,8 +211,8 @@ export function noteBlindSpot(
   reason: string | null,
   reasonName: GapReasonName = 'unavailable',
 ): void {
-  if (reason === null) spotsOf(owner).withdraw(what);
-  else spotsOf(owner).set(what, reason, reasonName);
+  if (reason === null) owner.blindSpots.withdraw(what);
+  else owner.blindSpots.set(what, reason, reasonName);
 }
 
 export interface WatchedSources {
@@ -245,19 +223,19 @@ export interface WatchedSources {
 /** Returns the sources of one kind, such as the logs of units, that this node has read in this run or an earlier run. */
 export function watchedSourcesOf(owner: Owner, kind: string): WatchedSources {
   return {
-    has: (name) => spotsOf(owner).wasWatched(`${kind} of ${name}`),
-    add: (name) => spotsOf(owner).markWatched(`${kind} of ${name}`),
+    has: (name) => owner.blindSpots.wasWatched(`${kind} of ${name}`),
+    add: (name) => owner.blindSpots.markWatched(`${kind} of ${name}`),
   };
 }
 
 /** Lists the unwatched part of a source whose other parts have just been read. The loss of a read part sends a warning. */
 export function notePartialRead(owner: Owner, what: string, reason: string, reasonName: GapReasonName): void {
-  spotsOf(owner).onPartialRead(what, reason, reasonName);
+  owner.blindSpots.onPartialRead(what, reason, reasonName);
 }
 
 /** Notes that a full record leaves out faults, which sends a warning if it lasts. `noteBlindSpot` with null ends the gap. */
 export function noteCut(owner: Owner, what: string, reason: string): void {
-  spotsOf(owner).onCut(what, reason);
+  owner.blindSpots.onCut(what, reason);
 }
 
 /**
@@ -270,5 +248,5 @@ export function noteRead(
   error: string | null,
   reasonName: GapReasonName = 'unreadable',
 ): void {
-  spotsOf(owner).onRead(what, error, reasonName);
+  owner.blindSpots.onRead(what, error, reasonName);
 }

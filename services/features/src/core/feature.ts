@@ -1,51 +1,33 @@
 /**
- * The plug-in interface: what the node offers to a feature, and the hooks that a feature returns. See
+ * The plug-in interface: the context that every feature gets, and the hooks that a feature returns. See
  * docs/develop/extending.md.
  */
-import type {
-  AsOf,
-  CheckInfo,
-  CheckResult,
-  SiteSpan,
-  Finding,
-  HistorySeries,
-  MetricInfo,
-  NodeStatus,
-  RouteHandlers,
-} from '@starling/contract';
-import type { EngineEvent, MetricDefinition, NodeId, Now, QuestionId, Random, RevokedIds } from '@starling/gossip';
+import type { AsOf, Finding, MetricInfo, NodeStatus, RouteHandlers } from '@starling/contract';
+import type { EngineEvent, MetricDefinition, NodeId, Now, Random } from '@starling/gossip';
 import type { Log, SettingDefinition, ValidSettingValues } from '@starling/runtime';
-import type { Registry } from '@starling/runtime/http';
 import type { ApiServerProbe } from '../platform/kubernetes/api-server.js';
-import type { Rule } from './rules/rules.js';
 import type { Graph } from './causes/graph.js';
 import type { TestTimeOf } from './causes/harm-search.js';
 import type { GraphSource, Subject } from './causes/subject.js';
-import type { LoggedIncident } from './incidents/incident.js';
-import type { Problems } from './incidents/problem.js';
 import type { Finder, FinderView } from './finder.js';
 import type { Recap } from '../records/history/recap.js';
-import type { LongRecap, LongSpan } from '../records/history/long-recap.js';
 import type { Cluster } from '../platform/kubernetes/cluster.js';
-import type { Links } from './links.js';
-import type { PolicyInForce } from './policy/policy.js';
-import type { ClientSettings, ReceiverTransport } from './receiver-transport.js';
 import type { RecordKind } from '../records/record-kind.js';
-import type { ExceptionSwitch } from './exceptions.js';
-import type { BlockStorage } from './block-storage.js';
-import type { MeasurementGaps, RecordedValue, ReplicaValue, SeriesMetric, SeriesReading } from './series.js';
-import type { SeedList } from './seed-list.js';
+import type { MeasurementGaps, RecordedValue, ReplicaValue, SeriesReading } from './series.js';
 import type { Machine } from '../platform/machine/machine.js';
-import type { Probes } from '../platform/probes/probes.js';
 import type { Scheduler } from '../platform/scheduler.js';
-import type { Heir, State, StateDeclaration, StoredFile, StoredFileOptions } from './state.js';
+import type { State, StateDeclaration, StoredFile, StoredFileOptions } from './state.js';
 import type { Explanation, NamedFacts } from './rules/record.js';
+import type { BlindSpots } from './blind-spots.js';
 
 export type { StoredFile, StoredFileOptions };
 
 export type SettingTable = Readonly<Record<string, SettingDefinition<unknown>>>;
 
-export interface Feature<Table extends SettingTable = SettingTable> {
+export type NoSettings = Readonly<Record<string, never>>;
+
+/** `Needed` is what the feature needs besides the context (needs.ts). `start` gets both in one object. */
+export interface Feature<Table extends SettingTable = NoSettings, Needed = unknown> {
   /**
    * The feature's own settings. Their values are logged as JSON, so keep a secret in a closure, not in a plain field.
    */
@@ -54,130 +36,53 @@ export interface Feature<Table extends SettingTable = SettingTable> {
    * Starts the feature, before the node connects to its peers.
    * @throws FeatureStartError
    */
-  start(context: FeatureContext<ValidSettingValues<Table>>): RunningFeature | Promise<RunningFeature>;
+  readonly start: (context: FeatureContext<ValidSettingValues<Table>> & Needed) => Started;
 }
 
+/** A feature that offers functions, which node-features.ts passes to the node or to the features that start later. */
+export interface Provider<Table extends SettingTable, Needed, Offers> extends Feature<Table, Needed> {
+  /** If an offered function throws, the provider gets a finding, and the caller gets the result of the fallback. */
+  readonly fallbacks: Offers;
+  readonly start: (context: FeatureContext<ValidSettingValues<Table>> & Needed) => Started<{ readonly offers: Offers }>;
+}
+
+export type Started<Extra = unknown> = (RunningFeature & Extra) | Promise<RunningFeature & Extra>;
+
+/** What every feature gets. No member leads to another feature. */
 export interface FeatureContext<Settings = unknown> {
   readonly settings: Settings;
   readonly self: OwnNode;
   readonly machine: OwnMachine;
   readonly network: KnownNetwork;
   /**
-   * Returns true if this node publishes its metrics in full detail: because a user is looking at it, or because the
-   * network is small (PROTOCOL 8.1).
-   */
-  readonly isWatched: () => boolean;
-  /**
-   * Returns true while the node saves CPU and traffic because nobody is looking (idle mode). Periodic work should then
-   * be rare. An urgent record spreads at once in idle mode too (PROTOCOL 8.15).
-   */
-  readonly isIdle: () => boolean;
-  /** Returns the current findings of all features. Do not call this from a `findings` hook, which would recurse. */
-  readonly findings: () => readonly Finding[];
-  /** Returns the current graph of what needs what. Do not call this from a `findings`, `graph` or `review` hook. */
-  readonly graph: () => Graph;
-  /** The life of each finding, as the tracker has decided it. Do not call this from a `findings` or `review` hook. */
-  readonly problems: Problems;
-  readonly past: KnownPast;
-  /** Returns the number of gaps that `starling doctor` shows. */
-  readonly gapCount?: () => number;
-  /** Pass this switch to each table of exceptions (core/exceptions.ts). */
-  readonly exceptions: ExceptionSwitch;
-  /** Lets all features add to a resolved finding what they have learned since, such as why a machine was missing. */
-  readonly explainEnd: (finding: Finding) => Finding;
-  /**
    * States this node's value of a kind, for all nodes. State the whole value, changed or not, and do not modify it
    * afterwards: the publisher (record-publisher.ts) sends only changes, and cuts the value to the room.
    */
   readonly publish: <Value>(kind: RecordKind<Value>, value: Value, options?: PublishOptions) => void;
-  /** Returns the nodes whose release is too old to understand the given kind of record or protocol capability. */
-  readonly nodesWithout: (kindOrCapability: number | string) => readonly NodeId[];
-  /**
-   * Returns a threshold rule by name, or undefined if it is switched off. Do not cache the result, since rules are
-   * reloaded.
-   */
-  readonly rule: (name: string) => Rule | undefined;
-  /**
-   * Returns the network-wide configuration (the policy), or null. Do not cache the result, since the policy can change.
-   */
-  readonly policy: () => PolicyInForce | null;
-  /**
-   * Returns the explanations that all features append to a condition's text, such as the process that uses the most
-   * memory.
-   */
-  readonly explanations: (rule: string, metric: MetricDefinition, hasBegun?: boolean) => readonly Explanation[];
-  /**
-   * Makes the whole network forget the given nodes. Running nodes cannot be forgotten: a node must have failed or left.
-   * If this node has no peers, a silent node can be forgotten too.
-   */
-  readonly retire: (nodes: readonly NodeId[]) => void;
-  /**
-   * Marks this node as leaving for good at its next clean shutdown, so that other nodes do not report it as missing
-   * afterwards. The call does not stop the node.
-   */
-  readonly retireSelf: () => void;
-  /**
-   * Whether a node or key is revoked, so that its signatures and requests must be ignored. The answer can change at any
-   * time.
-   */
-  readonly isRevoked: (nodeOrKeyId: string) => boolean;
-  /** Sets the list of revoked nodes and keys, whose records, connections and API requests are then rejected. */
-  readonly setRevoked: (revoked: RevokedIds) => void;
-  /**
-   * The stored settings whose operator key this node no longer has, by the name of their kind. `replicate` fills the map,
-   * and the policy feature reports its content.
-   */
-  readonly lapses: Map<string, { readonly sinceMs: number; readonly text: string; readonly type?: 'displaced' }>;
-  /** Adds seeds to the seeds of the settings, and retires other seeds. Replaces the effect of an earlier call. */
-  readonly setSeeds: (list: SeedList) => void;
-  /**
-   * Dials a host once as a peer, at this node's own port. If a member runs there, the event `peer-up` follows. Obey the
-   * setting `PROBES`.
-   */
-  readonly dial: (host: string) => void;
-  /** Calls the `lookForCause` hooks of all features, for evidence that is too weak for a finding. */
-  readonly lookForCause: NonNullable<RunningFeature['lookForCause']>;
-  /** Probes services and name servers. */
-  readonly probes: Probes;
-  /** Measurements of the connections of this node, and probes of the paths to its peers. */
-  readonly links: Links;
-  /** Opens the HTTP and mail clients through which notifications leave this node. */
-  readonly openReceiverTransport: (context: FeatureContext<ClientSettings>) => ReceiverTransport;
-  /**
-   * Runs a callback from a listener or promise. If the callback throws, the error becomes a finding instead of
-   * crashing the node.
-   */
-  readonly guard: (work: () => unknown) => void;
-  /**
-   * Runs delayed and periodic work. An error in the work becomes a finding. The node cancels the feature's tasks before it
-   * calls `stop`.
-   */
-  readonly scheduler: Scheduler;
-  /** Loads state that survives a restart. The node saves the state after it has called `stop`. */
-  readonly state: <Value, Stored>(declaration: StateDeclaration<Value, Stored>) => Promise<State<Value>>;
-  /** Hands a state on to the nodes that are new or were away, so that the state outlasts every machine. */
-  readonly handOver: <Value, Stored>(declaration: StateDeclaration<Value, Stored>, heir: Heir<Value>) => void;
-  /** Opens a file that is no single JSON value. Other files use `state`. */
-  readonly storage: (file: StoredFileOptions) => StoredFile;
-  /** Opens files of a fixed size, which are read and overwritten in parts. */
-  readonly blockStorage: BlockStorage;
-  /**
-   * Speeds up a loop over about 100,000 values, which an idle node would only interpret. Call the returned function
-   * when the loop ends.
-   */
-  readonly beginLongLoop?: (() => () => void) | undefined;
-  /** Asks other members, and answers their questions (PROTOCOL 7.7). The hook `onEvent` gets questions and answers. */
-  readonly questions: {
-    ask(question: { ticket: number; nodes: readonly NodeId[]; payload: Uint8Array; timeoutMs: number }): void;
-    answer(question: QuestionId, payload: Uint8Array): void;
-  };
-  /** The Prometheus metrics of this process. */
-  readonly registry: Registry;
+  /** The record of what this node cannot watch, to which `noteBlindSpot` and `noteRead` add (blind-spots.ts). */
+  readonly blindSpots: Omit<BlindSpots, 'start'>;
   readonly clock: {
     now(): Now;
     /** Returns how far the wall clock is ahead of the clocks of most nodes; 0 if that is less than a minute, or unknown. */
     errorMs?(): number;
   };
+  /**
+   * Runs delayed and periodic work. An error in the work becomes a finding. The node cancels the feature's tasks before it
+   * calls `stop`.
+   */
+  readonly scheduler: Scheduler;
+  /**
+   * Returns true while the node saves CPU and traffic because nobody is looking (idle mode). Periodic work should then
+   * be rare. An urgent record spreads at once in idle mode too (PROTOCOL 8.15).
+   */
+  readonly isIdle: () => boolean;
+  /**
+   * Runs a callback from a listener or promise. If the callback throws, the error becomes a finding instead of
+   * crashing the node.
+   */
+  readonly guard: (work: () => unknown) => void;
+  /** Loads state that survives a restart. The node saves the state after it has called `stop`. */
+  readonly state: <Value, Stored>(declaration: StateDeclaration<Value, Stored>) => Promise<State<Value>>;
   readonly random: Random;
   readonly log: Log;
 }
@@ -247,39 +152,10 @@ export interface KnownNetwork {
   /** Calls `listener` whenever any node publishes a new record of this kind. */
   onRecord<Value>(kind: RecordKind<Value>, listener: (node: NodeId, value: Value) => void): void;
   /**
-   * Registers a function that returns this machine's long-term history (a month and a year). In large networks that
-   * history is not published, so the API reads it through this function.
-   */
-  provideOwnLongHistory(read: (span: LongSpan) => LongRecap): void;
-  /**
    * If this node replaces an earlier node of the same name, returns that node's last 24-hour history, converted to this
    * node's clock. Otherwise returns null.
    */
   predecessor(): { readonly nodeId: NodeId; readonly recap: Recap } | null;
-}
-
-/** What this node knows of the past. Only `incidents` makes the node compute its findings. */
-export interface KnownPast {
-  /** Returns the incident log, as of the last computation of the findings. */
-  logged(): readonly LoggedIncident[];
-  /** Adds incidents that have ended, and that other nodes have seen, to the incident log. */
-  adopt?(incidents: readonly LoggedIncident[]): void;
-  /** Returns the findings of the last computation. */
-  findings(): readonly Finding[];
-  /** Returns the graph of the last computation of the findings. */
-  graph(): Graph;
-  /** Returns the incident log, merged with the incidents in the signed histories of all nodes. This is costly. */
-  incidents(): Promise<readonly LoggedIncident[]>;
-  history(
-    range: { readonly fromMs: number; readonly stepMs: number; readonly steps: number },
-    only: { readonly node: NodeId; readonly metric: string },
-  ): Promise<readonly HistorySeries[]>;
-  /** Returns the series of a metric of which this node keeps a past, including the series that have ended. */
-  storedSeries?(metric: string): readonly SeriesMetric[];
-  /** Returns the results of a check from about the last two hours; nothing for an unknown check. */
-  checkResults(name: string): Promise<readonly CheckResult[]>;
-  /** Returns the last hour of a site, by the name of its subject. */
-  siteTimeline?(name: string): readonly SiteSpan[];
 }
 
 /** One measured value of one metric series of this machine. */
@@ -342,11 +218,6 @@ export interface RunningFeature {
   readonly review?: (findings: readonly Finding[], view: FinderView, graph?: Graph) => readonly Finding[];
   /** The stage of post-processing in which this feature's `review` hook runs. The default is `merge`. */
   readonly reviewStage?: ReviewStage;
-  /** Returns the state of the network's checks, for `/metrics/network`. */
-  readonly checks?: () => readonly CheckInfo[];
-  /** Returns the recent results of one check, without evaluating any check. */
-  readonly checkResults?: (name: string) => readonly CheckResult[];
-  readonly siteTimeline?: (name: string) => readonly SiteSpan[];
   /** The handlers for the HTTP API routes that this feature serves. */
   readonly handlers?: Partial<RouteHandlers>;
   /**
@@ -366,29 +237,11 @@ export interface RunningFeature {
   readonly series?: () => readonly SeriesReading[];
   /** Called with what the recorder has made of each measurement. The values are valid only during the call. */
   readonly onRecorded?: (values: readonly RecordedValue[], isComplete: boolean, gaps?: MeasurementGaps) => void;
-  /** Returns the series of a metric of which this node keeps a past. */
-  readonly storedSeries?: (metric: string) => readonly SeriesMetric[];
   /**
    * Returns an explanation to append to the text of one of this machine's conditions, such as the process that caused it.
    * The hook is called repeatedly while the condition fires, and `hasBegun` is true in the first call.
    */
   readonly explainCondition?: (rule: string, metric: MetricDefinition, hasBegun?: boolean) => Explanation | undefined;
-  /**
-   * Looks up a threshold rule. The one feature that owns the rules provides this hook, and others call it as
-   * `context.rule`.
-   */
-  readonly rule?: FeatureContext['rule'];
-  /**
-   * Returns the network-wide policy. The one feature that owns it provides this hook, and others call it as
-   * `context.policy`.
-   */
-  readonly policy?: FeatureContext['policy'];
-  /** The one feature that lists the gaps provides this hook, and others call it as `context.gapCount`. */
-  readonly gapCount?: () => number;
-  /** Returns a resolved finding with this feature's explanation added to its text, or unchanged. */
-  readonly explainEnd?: FeatureContext['explainEnd'];
-  /** Returns true if any node has notified people of the finding, and not yet of its end. */
-  readonly isAnnounced?: (finding: Finding) => boolean;
   /**
    * Called for every event of the gossip engine, after the event was applied to this node's view of the network.
    */

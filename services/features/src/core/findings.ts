@@ -17,6 +17,7 @@ import type { Problems } from './incidents/problem.js';
 import { ProblemTracker } from './incidents/tracker.js';
 import { watchedChecksOf } from './policy/removed-check.js';
 import type { ReviewStage, RunningFeature } from './feature.js';
+import type { FindingResults, Needs } from './needs.js';
 import { currentViewOf, type FinderView, runFinders } from './finder.js';
 import { isAbsence, kindOf } from './finding-kinds.js';
 import { allExceptions, type ExceptionSwitch } from './exceptions.js';
@@ -25,8 +26,14 @@ import { withOwners } from '../records/kubernetes/owners.js';
 
 type FindingSource = Pick<
   RunningFeature,
-  'findings' | 'graph' | 'lookForCause' | 'lookForHarm' | 'review' | 'reviewStage' | 'policy' | 'rule' | 'isAnnounced'
+  'findings' | 'graph' | 'lookForCause' | 'lookForHarm' | 'review' | 'reviewStage'
 >;
+
+/** The functions of single features that the grouping and the tracker call. */
+interface Advisers extends Needs<'policy' | 'rule'> {
+  /** Returns true if any node has notified people of the finding, and not yet of its end. */
+  readonly isAnnounced: (finding: Finding) => boolean;
+}
 
 /** The finding about a missing machine names at most this many of the problems that the machine had last. */
 const maxLastKnown = 3;
@@ -65,6 +72,7 @@ export class Findings {
     interrupted: () => [...this.log.interrupted.values()],
     resume: (saved, cause) => this.#tracker.resume(saved, cause),
   };
+  readonly results: FindingResults;
   /** When the findings were last computed, on the monotonic clock. */
   computedAtMs = Number.NEGATIVE_INFINITY;
   /** How many findings the finders returned in the last computation, including the findings that were set aside. */
@@ -79,6 +87,9 @@ export class Findings {
   readonly #viewTracker: ViewTracker | undefined;
   readonly #tracker: ProblemTracker;
   readonly #features: FindingSource[] = [];
+  #advisers: Partial<Advisers> = {};
+  /** True while hooks may run for a computation. A hook that reads the findings then gets the previous findings. */
+  #isComputing = false;
   #computed: readonly Finding[] = [];
   /** True from a change until somebody asks, so that a node that nobody reads computes nothing. */
   #isOutdated = true;
@@ -101,11 +112,21 @@ export class Findings {
     this.exceptions = exceptions;
     this.#tracker = new ProblemTracker(
       view.now(),
-      (name) => 1_000 * (this.#features.find(({ rule }) => rule)?.rule?.(name)?.overSeconds ?? 0),
+      (name) => 1_000 * (this.#advisers.rule?.(name)?.overSeconds ?? 0),
       exceptions,
     );
     this.log = new IncidentLog(view.now(), (node, id) => view.conditionStartMs(node, id));
     this.#tracker.hasReturned = (key, startMs): boolean => this.log.hasReturned(key, startMs);
+    this.results = {
+      findings: () => this.recent(),
+      graph: () => this.graph(),
+      problems: this.problems,
+      lastFindings: () => this.#computed,
+      lastGraph: () => this.#graph,
+      loggedIncidents: () => this.log.incidents,
+      adoptIncidents: (incidents) => this.log.adopt(incidents),
+      exceptions,
+    };
     view.subscribe({
       // Other records count from the next comparison of views on, which comes with each measurement.
       onNodeChanged: (_id, change) => (change === 'record' ? void (this.#hasNewRecord = true) : this.#onStateChanged()),
@@ -121,8 +142,14 @@ export class Findings {
       if (finding.node !== '' && !isAbsence(finding)) this.#tracker.resume({ finding });
   }
 
-  add(feature: FindingSource): void {
-    this.#features.push(feature);
+  /** @param index the feature's place in the order of the hooks */
+  add(feature: FindingSource, index = this.#features.length): void {
+    this.#features.splice(index, 0, feature);
+    this.invalidate();
+  }
+
+  consult(advisers: Partial<Advisers>): void {
+    this.#advisers = { ...this.#advisers, ...advisers };
     this.invalidate();
   }
 
@@ -132,7 +159,7 @@ export class Findings {
   }
 
   current(): readonly Finding[] {
-    if (!this.#isOutdated && this.#pausedComputation === null) return this.#computed;
+    if (this.#isComputing || (!this.#isOutdated && this.#pausedComputation === null)) return this.#computed;
     this.#pausedComputation = null;
     while (!this.computeSlice());
     return this.#computed;
@@ -147,10 +174,15 @@ export class Findings {
   computeSlice(): boolean {
     const computation = this.#pausedComputation ?? this.#compute();
     this.#pausedComputation = null;
-    const step = computation.next();
-    if (step.done === true) this.#computed = step.value;
-    else this.#pausedComputation = computation;
-    return step.done === true;
+    this.#isComputing = true;
+    try {
+      const step = computation.next();
+      if (step.done === true) this.#computed = step.value;
+      else this.#pausedComputation = computation;
+      return step.done === true;
+    } finally {
+      this.#isComputing = false;
+    }
   }
 
   /** Returns the findings for a reader. In a large network, these are the findings that were computed last. */
@@ -169,16 +201,6 @@ export class Findings {
 
   graph(): Graph {
     this.recent();
-    return this.#graph;
-  }
-
-  /** The findings of the last computation. Reading them causes no computation. */
-  get last(): readonly Finding[] {
-    return this.#computed;
-  }
-
-  /** The graph of the last computation. Reading it causes no computation. */
-  get lastGraph(): Graph {
     return this.#graph;
   }
 
@@ -234,7 +256,7 @@ export class Findings {
       history: {
         previous: (key) => this.#listed.get(key),
         wasExpected: (finding) => this.#tracker.wasExpected(finding),
-        isAnnounced: (finding) => this.#features.some(({ isAnnounced }) => isAnnounced?.(finding)),
+        isAnnounced: (finding) => this.#advisers.isAnnounced?.(finding) === true,
       },
       exceptions: this.exceptions,
     });
@@ -261,7 +283,7 @@ export class Findings {
         findings,
         inhibited: [...hiddenConditions, ...setAside.filter(({ isCondition }) => !isCondition), ...grouping.inhibited],
         ofAbsentNodes: conditionsOfAbsentNodes(view),
-        policy: watchedChecksOf(this.#features.find(({ policy }) => policy)?.policy?.(), view),
+        policy: watchedChecksOf(this.#advisers.policy?.(), view),
         withSilences: (hidden) => review('silence', hidden),
       },
       now,
@@ -272,6 +294,8 @@ export class Findings {
     this.log.update(problems, now);
     this.#graph = graph;
     this.foundCount = found.length;
+    // The searches let features publish, and whoever reacts to such a record must see its findings.
+    this.#isComputing = false;
     this.#causeSearch.update(findings, graph, view.asOf.node);
     this.#harmSearch.update(reviewed, graph, this.exceptions);
     return sortFindings(findings.map((finding) => this.#tracker.annotate(finding)));

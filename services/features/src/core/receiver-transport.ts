@@ -1,4 +1,5 @@
 /** The interface through which notifications leave the node. */
+import type { Needs } from './needs.js';
 
 export interface NamedAddress {
   /**
@@ -41,6 +42,8 @@ export interface ClientSettings {
   readonly notifyHeadersFile: string | null;
   readonly probes: boolean;
 }
+
+export type ReceiverContext = Needs<'self' | 'log' | 'storage' | 'scheduler'> & { readonly settings: ClientSettings };
 
 /** Everything by which notifications leave the node. A test replaces the transport, and then no socket is opened. */
 export interface ReceiverTransport {

@@ -11,7 +11,6 @@ export function publishingTo(
   const kinds = new Map<number, RecordKind>();
   const publisher = new RecordPublisher({
     kinds: [],
-    network: {},
     submit: (records) => {
       for (const { kind: number, payload, isUrgent = false } of records) {
         const kind = kinds.get(number);

@@ -42,7 +42,6 @@ class Node {
     };
     this.publish = new RecordPublisher({
       kinds: [blindSpotsKind, faultsKind],
-      network: {},
       submit,
       ...options,
       room,

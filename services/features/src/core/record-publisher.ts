@@ -11,14 +11,12 @@ import { type SubmittedRecord, submissionLimits } from '@starling/gossip';
 import { isVolatileKind } from '@starling/gossip/format';
 import { priorities, type RecordKind } from '../records/record-kind.js';
 import { encodeWithin } from '../records/shrinking.js';
-import { noteBlindSpot, noteCut } from './blind-spots.js';
+import { BlindSpots, noteBlindSpot, noteCut } from './blind-spots.js';
 import type { FeatureContext, PublishOptions } from './feature.js';
 
 export interface RecordPublisherOptions {
   /** All kinds that this node may publish. The publisher reserves places for the essential kinds. */
   readonly kinds: readonly RecordKind[];
-  /** The object by which the features of this node share their list of blind spots. */
-  readonly network: object;
   readonly submit: (records: readonly SubmittedRecord[]) => void;
   readonly room?: { readonly totalBytes: number; readonly kinds: number };
 }
@@ -47,6 +45,7 @@ interface OwnRecord {
 }
 
 export class RecordPublisher {
+  readonly blindSpots = new BlindSpots((kind, value) => this.publish(kind, value));
   readonly #options: RecordPublisherOptions;
   readonly #room: NonNullable<RecordPublisherOptions['room']>;
   readonly #records = new Map<number, OwnRecord>();
@@ -120,11 +119,10 @@ export class RecordPublisher {
 
   #noteGap({ name, shrinks, priority }: RecordKind, reason: string | null): void {
     const what = shrinks?.what ?? `the record "${name}"`;
-    const owner = { network: this.#options.network, publish: this.publish };
     // A record that cannot shrink is left out whole.
     const losesAlerts = shrinks === undefined ? priority === 'essential' : shrinks.hidesFaults === true;
-    if (losesAlerts && reason !== null) noteCut(owner, what, reason);
-    else noteBlindSpot(owner, what, reason, 'record-full');
+    if (losesAlerts && reason !== null) noteCut(this, what, reason);
+    else noteBlindSpot(this, what, reason, 'record-full');
   }
 }
 

@@ -73,3 +73,8 @@ export const noGaps: MeasurementGaps = { unknown: [], cutMetrics: new Set(), int
 export function selectingValuesOf(labels: SeriesMetric['attributes'], label: string, value: string): string[] {
   return label === 'site' ? [value, ...(labels['sites']?.split(',') ?? [])] : [value];
 }
+
+export interface StoredSeries {
+  /** Returns the series of a metric of which this node keeps a past, including the series that have ended. */
+  readonly storedSeries: (metric: string) => readonly SeriesMetric[];
+}

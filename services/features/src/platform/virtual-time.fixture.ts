@@ -2,6 +2,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Now } from '@starling/gossip';
 import type { FeatureContext } from '../core/feature.js';
+import type { Needs, NodeServices } from '../core/needs.js';
 import { TimerScheduler } from './scheduler.js';
 import { openState, type State, type StoredFile } from '../core/state.js';
 
@@ -59,7 +60,7 @@ export class MemoryDirectory {
     this.texts = texts;
   }
 
-  readonly storage: FeatureContext['storage'] = ({ name }): StoredFile => ({
+  readonly storage: NodeServices['storage'] = ({ name }): StoredFile => ({
     read: async (parse) => {
       const text = this.texts.get(name);
       return text === undefined ? null : parse(text);
@@ -74,7 +75,7 @@ export class MemoryDirectory {
   };
 
   /** The parts of a feature's context that concern time and stored files. */
-  get context(): Pick<FeatureContext, 'clock' | 'scheduler' | 'state' | 'storage'> {
+  get context(): Needs<'clock' | 'scheduler' | 'state' | 'storage'> {
     return { clock: this.time, scheduler: this.time.scheduler, state: this.state, storage: this.storage };
   }
 

@@ -1,5 +1,5 @@
 /** What exists before all other parts of a node. */
-import type { ExceptionSwitch, Feature } from '@starling/features/node';
+import type { ExceptionSwitch, FeatureList, Findings } from '@starling/features/node';
 import type { Platform } from './platform.js';
 import type { NodeResources } from './resources.js';
 
@@ -8,5 +8,5 @@ export interface NodeBase extends NodeResources {
   /** Only the search for wrong answers sets this switch. Without it, all exceptions of the logic of causes apply. */
   readonly exceptions?: ExceptionSwitch;
   /** Replaces the list of features. The search wraps each feature, to record the inputs of the logic of causes. */
-  readonly features?: ReadonlyMap<string, Feature>;
+  readonly features?: FeatureList<Findings>;
 }

@@ -1,31 +1,70 @@
-import type { Feature, FeatureContext } from '@starling/features/node';
+import {
+  type Feature,
+  type FeatureList,
+  listFeatures,
+  type Needs,
+  type NodeServices,
+  type NoSettings,
+  type RunningFeature,
+} from '@starling/features/node';
 import { encodeBundleReferences, kinds } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
 import { bundleOf, CoreRig, firstBundleOf, toyKey } from '../../../../test/support/core-rig.js';
 import { RevocationFilter } from '../../../network/src/certificates/revoked.js';
 import type { NodeBase } from './base.js';
 import { type FeatureDependencies, RunningFeatures } from './features.js';
+import { contextOf } from '../../../features/src/core/context.fixture.js';
 
 const [relay, stolen] = [toyKey(1, 1), toyKey(1, 2)];
 
-async function contextOf(rig: CoreRig): Promise<FeatureContext> {
+/** Starts a list on a node that has only an engine and a filter of revocations. */
+async function startList(list: FeatureList, rig = new CoreRig()) {
   const revoked = new RevocationFilter();
   revoked.onChange((ids) => rig.feed({ type: 'revocations-changed', revoked: ids }));
-  const base = {
-    settings: { cluster: 'starling', telemetry: {} },
-    identity: { nodeId: rig.key.id },
-    scheduler: { every: () => {} },
-  };
-  const dependencies = { engine: rig.engine, revoked, certificates: {}, findings: { add: () => {} } };
-  const contexts: FeatureContext[] = [];
-  const feature: Feature = { start: (context) => (contexts.push(context), {}) };
-  await new RunningFeatures().start(
-    new Map([['test', feature]]),
-    base as unknown as NodeBase,
-    dependencies as unknown as FeatureDependencies,
-  );
-  return contexts[0]!;
+  const base = { ...contextOf(), settings: { cluster: 'starling', telemetry: {} }, identity: { nodeId: rig.key.id } };
+  const dependencies = { engine: rig.engine, revoked, certificates: {} };
+  const running = new RunningFeatures();
+  const evaluated: RunningFeature[] = [];
+  const evaluator = { add: (feature: RunningFeature, index: number) => void evaluated.splice(index, 0, feature) };
+  await running.start(list, evaluator, base as unknown as NodeBase, dependencies as unknown as FeatureDependencies);
+  return { running, evaluated };
 }
+
+async function servicesOf(rig: CoreRig): Promise<NodeServices> {
+  const services: NodeServices[] = [];
+  await startList(
+    listFeatures({}, async (_start, node) => (services.push(node), {})),
+    rig,
+  );
+  return services[0]!;
+}
+
+const measuring = (name: string): Feature => ({
+  start: () => ({
+    readings: () => [{ metric: { name, attributes: {}, unit: '', type: 'gauge', exponent: 0 }, value: 1 }],
+  }),
+});
+
+it('the hooks run in the order of the table, and not of the starts', async () => {
+  const list = listFeatures({ a: measuring('a'), b: measuring('b'), c: measuring('c') }, async (start) => {
+    for (const startOne of [start.c, start.a, start.b]) await startOne();
+    return {};
+  });
+  const { running, evaluated } = await startList(list);
+  expect(running.readings().map(({ metric }) => metric.name)).toEqual(['a', 'b', 'c']);
+  expect(evaluated.map(({ readings }) => readings?.()[0]?.metric.name)).toEqual(['a', 'b', 'c']);
+});
+
+it('a node does not start if its list forgets to start a feature', async () => {
+  await expect(startList(listFeatures({ a: measuring('a') }, async () => ({})))).rejects.toThrow('"a" is listed');
+});
+
+it('a feature gets the context and its own needs, and no other service', async () => {
+  let members: string[] = [];
+  const needy: Feature<NoSettings, Needs<'dial'>> = { start: (context) => ((members = Object.keys(context)), {}) };
+  await startList(listFeatures({ needy }, async (start, { dial }) => (await start.needy({ dial }), {})));
+  expect(members.sort()).toEqual([...Object.keys(contextOf()), 'dial'].sort());
+});
 
 it.each(['listed', 'forgotten'])('a %s node counts as revoked for the features if only its key is', async (state) => {
   const rig = new CoreRig();
@@ -34,7 +73,7 @@ it.each(['listed', 'forgotten'])('a %s node counts as revoked for the features i
     const facts = plain(bytes);
     return facts && { ...facts, leafKeyId: `key of ${facts.nodeId}` };
   };
-  const { isRevoked, setRevoked } = await contextOf(rig);
+  const { isRevoked, setRevoked } = await servicesOf(rig);
   const connection = rig.connect(relay);
   const push = (bytes: Uint8Array) =>
     rig.receive(connection, { type: 'push', path: 'eager', bundles: [{ bytes, hops: 1, ageMs: 0 }] });

@@ -1,12 +1,13 @@
-/** Starts the features, and passes them what happens in the node. */
-import type { CheckInfo, RouteHandlers } from '@starling/contract';
+/** Starts a list of features, and passes them what happens in the node. */
+import type { RouteHandlers } from '@starling/contract';
 import { recordKinds } from '@starling/features';
 import {
-  type Findings,
-  type Feature,
   type FeatureContext,
+  type FeatureList,
   FeatureStartError,
-  Handover,
+  type ListedFeature,
+  type ListOffers,
+  type NodeServices,
   type Reading,
   RecordPublisher,
   type RunningFeature,
@@ -29,49 +30,66 @@ export interface FeatureDependencies extends Pick<
   'view' | 'driver' | 'engine' | 'memory' | 'revoked' | 'setSeeds'
 > {
   readonly certificates: OpenCertificates;
-  readonly findings: Findings;
   readonly registry: Registry;
   readonly labels: FeatureContext['self']['labels'];
 }
 
+/** The part of the node that runs the finders of the features. */
+interface Evaluator {
+  add(feature: RunningFeature, index: number): void;
+}
+
 export class RunningFeatures {
+  /** The started features, in the order of their list's table. */
   readonly #running: RunningFeature[] = [];
   /** The features that have `onEvent`. Events are frequent, and most features need none. */
-  readonly #listening: RunningFeature[] = [];
+  #listening: readonly RunningFeature[] = [];
   readonly #recorder = new SeriesRecorder();
-  #handover: Handover | undefined;
 
   /** @throws StartError */
-  async start(
-    features: ReadonlyMap<string, Feature>,
+  async start<Used extends Evaluator>(
+    list: FeatureList<Used>,
+    evaluator: Used,
     base: NodeBase,
     dependencies: FeatureDependencies,
-  ): Promise<void> {
+  ): Promise<ListOffers> {
     const { identity, clock, scheduler, storage, log } = base;
-    const context = featureContext(base, dependencies, this.#running);
-    const handOver: FeatureContext['handOver'] = (declaration, heir) => this.#handover?.add(declaration, heir);
-    // The handover runs as the first feature, so that its errors become findings, and its timers end with the node.
-    const handoverFeature: Feature = {
-      start: (own) => {
-        this.#handover = new Handover({ ...own, isFirstRun: own.self.isFirstRun === true });
-        return { stop: () => this.#handover?.stop() };
-      },
+    const publisher = new RecordPublisher({
+      kinds: recordKinds,
+      submit: (records) => dependencies.driver.feed({ type: 'records-submitted', records }),
+    });
+    const context = featureContext(base, dependencies, publisher);
+    const names = Object.keys(list.features);
+    const started = new Set<string>();
+    const startOne = async (name: string, feature: ListedFeature, needs?: object): Promise<object> => {
+      const options = { name, self: identity.nodeId, clock, scheduler, storage, log, fallbacks: feature.fallbacks };
+      // `listFeatures` has checked the needs against the type of this feature.
+      const running = await startIsolated(
+        (parts) => feature.start({ ...context, ...parts, ...needs } as never),
+        options,
+      );
+      started.add(name);
+      const index = names.filter((other) => started.has(other)).indexOf(name);
+      this.#running.splice(index, 0, running);
+      this.#listening = this.#running.filter(({ onEvent }) => onEvent !== undefined);
+      evaluator.add(running, index);
+      return running.offers;
     };
-    for (const [name, feature] of [['handover', handoverFeature] as const, ...features]) {
-      try {
-        const options = { name, self: identity.nodeId, clock, scheduler, storage, log };
-        const running = await startIsolated((parts) => feature.start({ ...context, ...parts, handOver }), options);
-        this.#running.push(running);
-        if (running.onEvent !== undefined) this.#listening.push(running);
-        dependencies.findings.add(running);
-      } catch (error) {
-        throw error instanceof FeatureStartError ? new StartError(error.message) : error;
-      }
-    }
-  }
-
-  checks(): readonly CheckInfo[] {
-    return this.#running.flatMap(({ checks }) => checks?.() ?? []);
+    const starters = Object.fromEntries(
+      Object.entries(list.features).map(([name, feature]) => [
+        name,
+        (needs?: object) => startOne(name, feature, needs),
+      ]),
+    );
+    const services = nodeServices(base, dependencies, publisher, this.#running);
+    const offers = await list.connect(starters, services, evaluator).catch((error: unknown) => {
+      throw error instanceof FeatureStartError ? new StartError(error.message) : error;
+    });
+    const forgotten = names.find((name) => !started.has(name));
+    if (forgotten !== undefined)
+      throw new Error(`The feature "${forgotten}" is listed, but its list does not start it.`);
+    if (offers.ownLongHistory !== undefined) dependencies.view.provideOwnLongHistory(offers.ownLongHistory);
+    return offers;
   }
 
   get handlers(): Partial<RouteHandlers> {
@@ -90,7 +108,6 @@ export class RunningFeatures {
   }
 
   onEvent(event: EngineEvent, now: Now): void {
-    if (this.#handover?.onEvent(event) === true) return;
     for (const feature of this.#listening) feature.onEvent?.(event, now);
   }
 
@@ -101,16 +118,11 @@ export class RunningFeatures {
 
 function featureContext(
   base: NodeBase,
-  { view, driver, engine, memory, revoked, setSeeds, certificates, findings, registry, labels }: FeatureDependencies,
-  running: readonly RunningFeature[],
-): Omit<FeatureContext<Readonly<Record<string, unknown>>>, keyof IsolatedParts | 'handOver'> {
+  { view, engine, certificates, labels }: FeatureDependencies,
+  { publish, blindSpots }: RecordPublisher,
+): Omit<FeatureContext, keyof IsolatedParts> {
   const { settings, identity, version, clock, random, log } = base;
   const { name, cluster } = settings;
-  const { publish } = new RecordPublisher({
-    kinds: recordKinds,
-    network: view,
-    submit: (records) => driver.feed({ type: 'records-submitted', records }),
-  });
   return {
     settings: settings.features,
     self: {
@@ -131,36 +143,34 @@ function featureContext(
       apiServer: base.kubernetesApi?.apiServerProbe(),
     },
     network: view,
-    isWatched: () => engine.isWatched(),
-    isIdle: () => engine.isIdle(),
-    findings: () => findings.recent(),
-    graph: () => findings.graph(),
-    problems: findings.problems,
-    past: {
-      logged: () => findings.log.incidents,
-      adopt: (incidents) => findings.log.adopt(incidents),
-      findings: () => findings.last,
-      graph: () => findings.lastGraph,
-      incidents: () => view.incidents(findings.incidents()),
-      history: (range, only) => view.history(range, only),
-      storedSeries: (metric) => running.flatMap(({ storedSeries }) => storedSeries?.(metric) ?? []),
-      siteTimeline: (site) => running.flatMap(({ siteTimeline }) => siteTimeline?.(site) ?? []),
-      checkResults: (check) => Promise.resolve(running.flatMap(({ checkResults }) => checkResults?.(check) ?? [])),
-    },
-    exceptions: findings.exceptions,
-    explainEnd: (finding) => running.reduce((result, feature) => feature.explainEnd?.(result) ?? result, finding),
     publish,
+    blindSpots,
+    clock: { now: () => clock.now(), errorMs: () => view.clockErrorMs() },
+    isIdle: () => engine.isIdle(),
+    random,
+    log,
+  };
+}
+
+function nodeServices(
+  base: NodeBase,
+  { view, driver, engine, memory, revoked, setSeeds, certificates, registry }: FeatureDependencies,
+  { blindSpots }: RecordPublisher,
+  running: readonly RunningFeature[],
+): NodeServices {
+  const { settings } = base;
+  return {
+    isWatched: () => engine.isWatched(),
     nodesWithout: (kindOrCapability) => engine.nodesWithout(kindOrCapability),
-    rule: (rule) => running.find((feature) => feature.rule !== undefined)?.rule?.(rule),
-    policy: () => running.find((feature) => feature.policy !== undefined)?.policy?.() ?? null,
-    gapCount: () => running.find((feature) => feature.gapCount !== undefined)?.gapCount?.() ?? 0,
+    startBlindSpots: (surroundings, saved) => blindSpots.start(surroundings, saved),
+    history: (range, only) => view.history(range, only),
+    withSignedIncidents: (logged) => view.incidents(logged),
     explanations: (...condition) => running.flatMap((feature) => feature.explainCondition?.(...condition) ?? []),
     retire: (nodes) => memory.dismiss(nodes),
     retireSelf: () => driver.retireWithFarewell(),
     // The engine knows the keys of nodes, but never counts this node as revoked.
     isRevoked: (id) => revoked.hasNode(id) || revoked.hasKey(id) || engine.isRevoked(id),
     setRevoked: (ids) => revoked.replace(ids),
-    lapses: new Map(),
     setSeeds,
     dial: (host) => driver.feed({ type: 'dial-wanted', address: formatHostPort({ host, port: settings.listen.port }) }),
     lookForCause: (subjects) => running.forEach((feature) => feature.lookForCause?.(subjects)),
@@ -175,8 +185,5 @@ function featureContext(
       answer: (question, payload) => driver.feed({ type: 'answer-submitted', question, payload }),
     },
     registry,
-    clock: { now: () => clock.now(), errorMs: () => view.clockErrorMs() },
-    random,
-    log,
   };
 }

@@ -1,5 +1,5 @@
 /** The settings, identity, clock and files from which the parts of a node are built. */
-import type { FeatureContext, Machine, TimerScheduler } from '@starling/features/node';
+import type { Machine, NodeServices, TimerScheduler } from '@starling/features/node';
 import type { Log } from '@starling/runtime';
 import type { Random } from '@starling/gossip';
 import type { Clock, Identity } from '@starling/network';
@@ -30,14 +30,14 @@ export interface NodeResources extends ProcessContext {
   readonly clock: Clock;
   readonly scheduler: TimerScheduler;
   readonly machine: Machine;
-  readonly probes: FeatureContext['probes'];
+  readonly probes: NodeServices['probes'];
   readonly random: Random;
   /** Opens a file of the data directory. */
-  readonly storage: FeatureContext['storage'];
-  readonly blockStorage: FeatureContext['blockStorage'];
+  readonly storage: NodeServices['storage'];
+  readonly blockStorage: NodeServices['blockStorage'];
   /** Returns the files outside both storages that cannot be written now. */
   readonly otherUnsavedFiles?: () => readonly string[];
-  readonly openReceiverTransport: FeatureContext['openReceiverTransport'];
+  readonly openReceiverTransport: NodeServices['openReceiverTransport'];
   /** Null if no setting needs it. */
   readonly kubernetesApi: KubernetesApi | null;
 }

@@ -3,7 +3,8 @@
  * state of the nodes and the silences. replay.ts runs that logic again from the recording.
  */
 import type { AsOf, Finding, NodeStatus } from '@starling/contract';
-import { type Feature, type FeatureContext, nodeFeatures } from '@starling/features/node';
+import type { FeatureList, Findings, ListedFeature, Needs, RunningFeature } from '@starling/features/node';
+import { nodeFeatures } from '@starling/features/node-features';
 import { withdrawalsKind } from '../../../../services/features/src/core/rules/withdrawals.js';
 import type { Graph } from '../../../../services/features/src/core/causes/graph.js';
 import {
@@ -79,24 +80,31 @@ export async function record(scenario: Scenario): Promise<Recording> {
 class Recorder {
   readonly frames: Frame[] = [];
   /** The node's features, each wrapped, and a last feature that sees the result of the stage `merge`. */
-  readonly features = new Map<string, Feature>();
+  readonly features: FeatureList<Findings>;
+  #offers: Partial<Needs<'policy' | 'rule'>> = {};
   readonly #drafts = new Map<string, readonly FindingDraft[]>();
   readonly #parts = new Map<string, GraphPart>();
   readonly #previousTexts = new Map<string, string>();
 
   constructor(isOn: () => boolean) {
-    for (const [name, feature] of nodeFeatures) this.features.set(name, this.#wrap(name, feature));
-    this.features.set('recorder', {
-      start: (context) => ({
-        review: (reviewed, view, graph) => {
-          if (isOn() && graph) this.#add(Date.parse(view.asOf.time), this.#inputsOf(context, reviewed, view, graph));
-          return reviewed;
-        },
-      }),
-    });
+    const review: RunningFeature['review'] = (reviewed, view, graph) => {
+      if (isOn() && graph) this.#add(Date.parse(view.asOf.time), this.#inputsOf(reviewed, view, graph));
+      return reviewed;
+    };
+    const wrapped = Object.entries(nodeFeatures.features).map(
+      ([name, feature]) => [name, this.#wrap(name, feature)] as const,
+    );
+    this.features = {
+      features: { ...Object.fromEntries(wrapped), recorder: { start: () => ({ review }) } },
+      connect: async (start, node, findings) => {
+        const offers = await nodeFeatures.connect(start, node, findings);
+        await start['recorder']?.();
+        return offers;
+      },
+    };
   }
 
-  #wrap(name: string, feature: Feature): Feature {
+  #wrap(name: string, feature: ListedFeature): ListedFeature {
     const keep = <Value>(values: Map<string, Value>, value: Value): Value => {
       values.set(name, value);
       return value;
@@ -105,7 +113,8 @@ class Recorder {
       ...feature,
       start: async (context) => {
         const running = await feature.start(context);
-        const { findings, graph } = running;
+        const { findings, graph, offers } = running;
+        this.#offers = { ...this.#offers, ...offers };
         return {
           ...running,
           ...(findings && { findings: (view) => keep(this.#drafts, findings(view)) }),
@@ -125,7 +134,7 @@ class Recorder {
     this.frames.push({ wallMs, changes });
   }
 
-  #inputsOf(context: FeatureContext, reviewed: readonly Finding[], view: FinderView, graph: Graph): Inputs {
+  #inputsOf(reviewed: readonly Finding[], view: FinderView, graph: Graph): Inputs {
     const { time: _, ...asOf } = view.asOf;
     const drafts = [...this.#drafts.values()].flat();
     const watched = reviewed.length === 0 ? [] : graph.watchedSubjects();
@@ -133,8 +142,10 @@ class Recorder {
       asOf,
       nodes: view.nodes.map(lastingFieldsOf),
       records: recordsIn(view),
-      checks: context.policy()?.checks.map(({ name }) => name) ?? [],
-      ruleWindowsSeconds: Object.fromEntries(drafts.map(({ cause }) => [cause, context.rule(cause)?.overSeconds])),
+      checks: this.#offers.policy?.()?.checks.map(({ name }) => name) ?? [],
+      ruleWindowsSeconds: Object.fromEntries(
+        drafts.map(({ cause }) => [cause, this.#offers.rule?.(cause)?.overSeconds]),
+      ),
       drafts,
       reviewed,
       watched,

@@ -3,7 +3,7 @@
  * one sender, repeats no probe, and lacks the remarks of the stage `annotate`, so confirm a difference on the fleet.
  */
 import type { AsOf, Finding } from '@starling/contract';
-import { type ExceptionSwitch, type FeatureContext, Findings, readSinks } from '@starling/features/node';
+import { type ExceptionSwitch, Findings, readSinks } from '@starling/features/node';
 import type { Now } from '@starling/gossip';
 import type { GraphPart } from '../../../../services/features/src/core/causes/subject.js';
 import { Deliveries } from '../../../../services/features/src/alerting/notifications/deliveries.js';
@@ -20,6 +20,7 @@ import type { Message } from '../../rig/fleet.js';
 import { epochMs } from '../../rig/time.js';
 import type { Run } from '../scenario.js';
 import type { Frame, Inputs } from './recording.js';
+import { contextOf } from '../../../../services/features/src/core/context.fixture.js';
 
 const tickMs = 1_000;
 /** Unchanged inputs are computed again after this time, because the grouping and the tracker also depend on the clock. */
@@ -103,11 +104,13 @@ class ReplayedSender {
       conditionStartMs: () => undefined,
     };
     const findings = new Findings(view, exceptions);
-    // The tracker reads only the names of the checks and the windows of the rules.
     findings.add({
       findings: () => this.#inputs.drafts,
       review: () => this.#inputs.reviewed,
       graph: () => graphPartOf(this.#inputs),
+    });
+    // The tracker reads only the names of the checks and the windows of the rules.
+    findings.consult({
       policy: () => ({ checks: this.#inputs.checks.map((name) => ({ name })) }) as never,
       rule: (name) => ({ overSeconds: this.#inputs.ruleWindowsSeconds[name] }) as never,
       isAnnounced: (finding) => this.#deliveries.isAnnounced(finding),
@@ -115,7 +118,7 @@ class ReplayedSender {
     const isRevoked = (): boolean => false;
     const entries = (): ReplicatedEntry[] =>
       this.#silenceEntries.filter(({ expiresAtMs }) => (expiresAtMs ?? Infinity) > this.#wallMs);
-    const context = { clock: this.#clock, network: this.#network, isRevoked } as unknown as FeatureContext;
+    const context = { ...contextOf({ clock: this.#clock, network: this.#network }), ...findings.results, isRevoked };
     const acknowledgements = new Acknowledgements(context, entries, async () => undefined);
     findings.add({
       reviewStage: 'silence',

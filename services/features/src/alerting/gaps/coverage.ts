@@ -13,7 +13,7 @@ import {
 } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { blindSpotsKind, coreSubjects, unprobedSubject } from '../../core/blind-spots.js';
-import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { currentViewOf, type FinderView } from '../../core/finder.js';
 import { containerStatesKind } from '../../records/container-states.js';
 import { agreedEntrances } from '../../records/entrances/agreed.js';
@@ -47,7 +47,7 @@ export interface Expected {
   readonly nodesWithoutMounts: readonly NodeId[];
 }
 
-export interface CoverageSources extends Pick<FeatureContext, 'network' | 'policy' | 'findings'> {
+export interface CoverageSources extends Needs<'network' | 'policy' | 'findings'> {
   readonly countExpected: (nodes: readonly NodeId[], record: FinderView['record']) => Expected;
 }
 

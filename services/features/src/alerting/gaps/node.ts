@@ -13,8 +13,9 @@
  */
 import { countGaps, groupBy } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/runtime/http';
-import { type SightMemory, startBlindSpots } from '../../core/blind-spots.js';
-import type { Feature } from '../../core/feature.js';
+import type { SightMemory } from '../../core/blind-spots.js';
+import type { NoSettings, Provider } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { type StateDeclaration, stored } from '../../core/state.js';
 import { Coverage, coverageHandlers, type CoverageSources } from './coverage.js';
 import { sightFindings } from './findings.js';
@@ -39,9 +40,17 @@ export const sightFile: StateDeclaration<SightMemory> = {
 /** Changes within this time are saved together. */
 const saveDelayMs = 30_000;
 
-export const coverageFeatureWith = (countExpected: CoverageSources['countExpected']): Feature => ({
+type OwnNeeds = Needs<'policy' | 'findings' | 'registry' | 'startBlindSpots'> & Pick<CoverageSources, 'countExpected'>;
+
+interface Offers {
+  /** Returns the number of gaps that `starling doctor` shows. */
+  readonly gapCount: () => number;
+}
+
+export const coverageFeature: Provider<NoSettings, OwnNeeds, Offers> = {
+  fallbacks: { gapCount: () => 0 },
   async start(context) {
-    const { network, policy, findings, clock, scheduler, self } = context;
+    const { network, policy, findings, countExpected, clock, scheduler, self } = context;
     const state = await context.state(sightFile);
     let isSaveDue = false;
     const onChange = (): void => {
@@ -52,7 +61,7 @@ export const coverageFeatureWith = (countExpected: CoverageSources['countExpecte
         return state.save();
       });
     };
-    state.track(startBlindSpots(context, { clock, scheduler, onChange }, state.loaded));
+    state.track(context.startBlindSpots({ clock, scheduler, onChange }, state.loaded));
     const sources = { network, policy, findings, countExpected };
     let scraped = { atMs: Number.NEGATIVE_INFINITY, gaps: [] as readonly Gap[] };
     addGapMetrics(context.registry, () => {
@@ -64,10 +73,10 @@ export const coverageFeatureWith = (countExpected: CoverageSources['countExpecte
     return {
       findings: derived(sightFindings),
       handlers: coverageHandlers(sources),
-      gapCount: () => countGaps(new Coverage(sources).describe()),
+      offers: { gapCount: () => countGaps(new Coverage(sources).describe()) },
     };
   },
-});
+};
 
 export function addGapMetrics(registry: Registry, gaps: () => readonly Gap[]): void {
   const add = (name: string, help: string, isCounted: (gap: Gap) => boolean): void => {

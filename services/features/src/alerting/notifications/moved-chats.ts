@@ -1,6 +1,6 @@
 /** Remembers the new id of a chat that has moved, as a Telegram group does when it becomes a supergroup. */
 import { createHash } from 'node:crypto';
-import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { openState, type State, type StateDeclaration, stored } from '../../core/state.js';
 
 type MovedIds = Readonly<Record<string, string>>;
@@ -15,11 +15,11 @@ export const movedChatsFile: StateDeclaration<MovedIds> = {
 const maxChats = 64;
 
 export class MovedChats {
-  readonly #context: Pick<FeatureContext, 'storage' | 'scheduler'>;
+  readonly #context: Needs<'storage' | 'scheduler'>;
   #state: Promise<State<MovedIds>> | null = null;
   #ids: MovedIds = {};
 
-  constructor(context: Pick<FeatureContext, 'storage' | 'scheduler'>) {
+  constructor(context: Needs<'storage' | 'scheduler'>) {
     this.#context = context;
   }
 

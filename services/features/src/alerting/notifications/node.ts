@@ -13,7 +13,8 @@
 import { limits } from '@starling/gossip';
 import { readPath, setting, type ValidSettingValues } from '@starling/runtime';
 import { addScrapedMetric } from '@starling/runtime/http';
-import { type Feature, type FeatureContext, type Reading, type RunningFeature } from '../../core/feature.js';
+import type { FeatureContext, Provider, Reading, RunningFeature } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { probeSettings } from '../../platform/probes/settings.js';
 import type { Task } from '../../platform/scheduler.js';
 import { checksumReadingOf } from './address-checksum.js';
@@ -22,7 +23,7 @@ import { withRecoveringSenders } from './broken-line.js';
 import { Deliveries } from './deliveries.js';
 import { senderFindings } from './findings.js';
 import { Heartbeat } from './heartbeat.js';
-import { Notifier } from './notifier.js';
+import { Notifier, type NotifierOptions } from './notifier.js';
 import type { SinkStatus } from './outlets.js';
 import { type KnownPage, learnPageAddress, pageSettings } from './page-address.js';
 import { notificationsKind } from '../../records/notification-records.js';
@@ -30,7 +31,7 @@ import { receiptsKind } from '../../records/receipts.js';
 import { listReceivers } from './routing.js';
 import { startSenderMemory } from './sender-memory.js';
 import { emptyState, notificationState, recoverState } from './stored-state.js';
-import { startWelcome, welcomeSettings } from './welcome.js';
+import { type Gaps, startWelcome, welcomeSettings } from './welcome.js';
 import { derived } from '../../records/derived.js';
 
 const path = readPath;
@@ -65,14 +66,29 @@ const settings = {
   ...welcomeSettings,
 } as const;
 
-type Context = FeatureContext<ValidSettingValues<typeof settings>>;
+type OwnNeeds = Needs<
+  | 'policy'
+  | 'noteLapse'
+  | 'nodesWithout'
+  | 'findings'
+  | 'problems'
+  | 'exceptions'
+  | 'storage'
+  | 'registry'
+  | 'openReceiverTransport'
+> &
+  Pick<NotifierOptions, 'explainEnd'> &
+  Gaps;
+type Context = FeatureContext<ValidSettingValues<typeof settings>> & OwnNeeds;
+type Offers = Pick<Deliveries, 'isAnnounced'>;
 
 const tickMs = 1_000;
 /** A node that sends notifications has one series of this metric for each destination. */
 const failingMetric = 'starling.notifications.failing';
 
-export const notificationsFeature: Feature<typeof settings> = {
+export const notificationsFeature: Provider<typeof settings, OwnNeeds, Offers> = {
   settings,
+  fallbacks: { isAnnounced: () => false },
   start: async (context) => {
     const { notify, notifyHeartbeat } = context.settings;
     const annotating = watchDeliveries(context);
@@ -99,7 +115,7 @@ export const notificationsFeature: Feature<typeof settings> = {
   },
 };
 
-function watchDeliveries({ network }: Context): Pick<RunningFeature, 'review' | 'reviewStage' | 'isAnnounced'> {
+function watchDeliveries({ network }: Context): RunningFeature & { readonly offers: Offers } {
   const deliveries = new Deliveries((sender) =>
     Object.values(network.metrics([sender])).flatMap(({ name, attributes: { sink = '' } }) =>
       name === failingMetric && !sink.startsWith('heartbeat ') ? sink : [],
@@ -110,7 +126,7 @@ function watchDeliveries({ network }: Context): Pick<RunningFeature, 'review' | 
   return {
     review: (findings, view) => deliveries.annotate(withRecoveringSenders(findings, view), view),
     reviewStage: 'annotate',
-    isAnnounced: (finding) => deliveries.isAnnounced(finding),
+    offers: { isAnnounced: (finding) => deliveries.isAnnounced(finding) },
   };
 }
 

@@ -3,6 +3,7 @@ import type { Finding } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { Route } from '../../core/policy/sections/routes.js';
 import type { FeatureContext, KnownNetwork, OwnNode } from '../../core/feature.js';
+import type { FindingResults, Needs } from '../../core/needs.js';
 import { majorityClockOf } from '../../core/replicated/member-entries.js';
 import { followStalls } from '../../platform/stall-meter.js';
 import { receiverNameOf, type Sink, sinkIdOf } from './addresses.js';
@@ -28,11 +29,11 @@ import { keyOf, ToldCounts } from './told-counts.js';
 import { activeSenders, Turns } from './turns.js';
 import { WakeUp } from './wake-up.js';
 
-export interface NotifierOptions
-  extends OutletOptions, Pick<FeatureContext, 'explainEnd' | 'publish' | 'guard' | 'clock'> {
-  readonly problems: Pick<FeatureContext['problems'], 'open' | 'ended' | 'resume'>;
+export interface NotifierOptions extends OutletOptions, Needs<'publish' | 'guard' | 'clock'> {
+  readonly explainEnd: (finding: Finding) => Finding;
+  readonly problems: Pick<FindingResults['problems'], 'open' | 'ended' | 'resume'>;
   readonly scheduler: Pick<FeatureContext['scheduler'], 'lostTime'>;
-  readonly exceptions?: FeatureContext['exceptions'];
+  readonly exceptions?: FindingResults['exceptions'];
   readonly self: Pick<OwnNode, 'id' | 'name' | 'cluster'>;
   readonly network: Pick<KnownNetwork, 'asOf' | 'statuses' | 'record' | 'onRecord'>;
   readonly log: Pick<FeatureContext['log'], 'info' | 'warn'>;

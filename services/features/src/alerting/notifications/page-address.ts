@@ -5,6 +5,7 @@
 import { type PageResponse, ProblemError } from '@starling/contract';
 import { setting, type ValidSettingValues } from '@starling/runtime';
 import type { FeatureContext, RunningFeature } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import type { ReplicatedEntry } from '../../core/replicated/entries.js';
 import { operatorKeySettings } from '../../core/replicated/operator-keys.js';
 import { replicateOperatorEntry } from '../../core/replicated/operator-entry.js';
@@ -28,7 +29,7 @@ export interface KnownPage {
 }
 
 export async function learnPageAddress(
-  context: FeatureContext<ValidSettingValues<typeof pageSettings>>,
+  context: FeatureContext<ValidSettingValues<typeof pageSettings>> & Needs<'noteLapse' | 'nodesWithout'>,
 ): Promise<KnownPage> {
   const replica = await replicateOperatorEntry(context, pageKind);
   const describe = (): PageResponse => ({ ...replica.describe(), url: addressIn(replica.entries())?.url ?? null });

@@ -1,7 +1,8 @@
 /** Caches the IP addresses of the notification services, so that an alert about a DNS outage can still be delivered. */
 import { isIP } from 'node:net';
 import { AddressMemory, addressMemoryLimits, isUnknownHostError } from '@starling/runtime';
-import type { FeatureContext, StoredFileOptions } from '../../core/feature.js';
+import type { StoredFileOptions } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import type { Scheduler } from '../../platform/scheduler.js';
 
 const addressesFile: StoredFileOptions = {
@@ -13,7 +14,7 @@ const refreshMs = 900_000;
 /** How soon a failed lookup is retried. At boot, DNS may start later than this node. */
 const retryMs = 60_000;
 
-export function openReceiverAddresses({ storage }: Pick<FeatureContext, 'storage'>): AddressMemory {
+export function openReceiverAddresses({ storage }: Needs<'storage'>): AddressMemory {
   return new AddressMemory({ file: storage(addressesFile) });
 }
 

@@ -8,6 +8,7 @@ import { MemoryDirectory, VirtualTime } from '../../platform/virtual-time.fixtur
 import { readSink } from './addresses.js';
 import { reaches } from './reach.js';
 import { openReceiverClient } from './receiver-client.js';
+import { contextOf } from '../../core/context.fixture.js';
 
 it('a greylisted recipient gets the mail later, and the other recipients get it once', async () => {
   let rejections = 2;
@@ -67,9 +68,8 @@ it('a message follows a Telegram group to its new id, which a restarted node sti
     notifyHeadersFile: null,
     probes: false,
   };
-  const log = { info: () => undefined };
   for (let run = 0; run < 2; run++) {
-    const client = openReceiverClient({ ...directory.context, settings, log, self: { version: '1' } } as never);
+    const client = openReceiverClient({ ...contextOf({ settings }, directory), storage: directory.storage });
     await client.send(sink.value, { headers: {}, body: JSON.stringify({ text: 'shop is down', chat_id: '-42' }) });
     await client.close?.();
   }

@@ -1,7 +1,7 @@
 /** Delivers a notification over HTTP or SMTP, with the configured extra headers and CA certificates. */
 import type { LookupFunction } from 'node:net';
 import { readTextFile } from '@starling/runtime';
-import { type FeatureContext, FeatureStartError } from '../../core/feature.js';
+import { FeatureStartError } from '../../core/feature.js';
 import { DeliveryError } from './delivery-queue.js';
 import { type HeadersByName, parseHeaders } from './headers-file.js';
 import { readAuthorities } from '../../platform/probes/trusted-context.js';
@@ -13,9 +13,9 @@ import { reaches } from './reach.js';
 import { keepAddressesFresh, openReceiverAddresses } from './receiver-addresses.js';
 import type {
   ChatMoves,
-  ClientSettings,
   Destination,
   NamedAddress,
+  ReceiverContext,
   ReceiverRequest,
   ReceiverTransport,
 } from '../../core/receiver-transport.js';
@@ -24,13 +24,11 @@ import type {
 const mailRetriesMs = [0.5, 1, 2, 4, 8, 15, 30, 60, 120].map((minutes) => minutes * 60_000);
 const maxDeferredMails = 100;
 
-type Context = Pick<FeatureContext<ClientSettings>, 'self' | 'log' | 'settings' | 'storage' | 'scheduler'>;
-
 /** @throws FeatureStartError if the headers file, the CA file or a proxy variable is invalid */
-export const openReceiverClient = (context: Context): ReceiverTransport => new ReceiverClient(context);
+export const openReceiverClient = (context: ReceiverContext): ReceiverTransport => new ReceiverClient(context);
 
 class ReceiverClient implements ReceiverTransport {
-  readonly #context: Context;
+  readonly #context: ReceiverContext;
   readonly #addresses: readonly NamedAddress[];
   readonly #http: HttpClient;
   readonly #mail: MailClient;
@@ -40,7 +38,7 @@ class ReceiverClient implements ReceiverTransport {
   #headers: HeadersByName;
   #deferredMails = 0;
 
-  constructor(context: Context) {
+  constructor(context: ReceiverContext) {
     const { notify, notifyHeartbeat, notifyCaFile, notifyHeadersFile } = context.settings;
     this.#context = context;
     this.#addresses = [...notify, ...(notifyHeartbeat === null ? [] : [notifyHeartbeat])];

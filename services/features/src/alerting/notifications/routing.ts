@@ -12,7 +12,7 @@ import { isOwnerSelected, selectsOwners } from '../../core/policy/owner-selector
 import { describeRoute, type Route } from '../../core/policy/sections/routes.js';
 import { isSelected } from '../../core/policy/selector.js';
 import { kindOf } from '../../core/finding-kinds.js';
-import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { receiversKind } from '../../records/notification-records.js';
 import type { MessageItem, Notification } from './message.js';
 
@@ -83,7 +83,11 @@ export class Routing {
   }
 }
 
-export function listReceivers({ network, policy, findings }: FeatureContext): ReceiversResponse {
+export function listReceivers({
+  network,
+  policy,
+  findings,
+}: Needs<'network' | 'policy' | 'findings'>): ReceiversResponse {
   const nodes = new Map(network.statuses().map((node) => [node.id, node]));
   const senders = [...nodes.values()].map(({ id, name }) => ({
     name,

@@ -1,8 +1,10 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { readSinks } from './addresses.js';
 import { startWelcome } from './welcome.js';
+import { VirtualTime } from '../../platform/virtual-time.fixture.js';
+import { contextOf, unused } from '../../core/context.fixture.js';
 
-const records = {
+const records: Record<string, unknown> = {
   entrances: {
     entrances: [{ name: 'payroll.example' }, { name: 'nas:8080' }],
   },
@@ -10,21 +12,18 @@ const records = {
 
 async function sendWelcome(engineError: string | null): Promise<string> {
   const sinks = readSinks('ntfy:https://ntfy.example/topic');
-  const attempts: (() => Promise<void>)[] = [];
+  const time = new VirtualTime();
   const sent: unknown[] = [];
-  const context = {
+  const context = contextOf({
     settings: { notify: sinks.ok ? sinks.value : [], notifyWelcome: 'Sign in.' },
-    self: { id: 'aa', name: 'nas', cluster: 'starling' },
-    clock: { now: () => ({ wallMs: 0 }) },
-    scheduler: { after: (_: number, attempt: () => Promise<void>) => attempts.push(attempt) },
-    state: async () => ({ loaded: null, track: () => undefined, save: async () => undefined }),
-    machine: { engine: { containers: [], error: engineError } },
-    gapCount: () => 2,
-    network: { record: ({ name }: { name: keyof typeof records }) => records[name] },
-  };
-  const transport = { send: async (_: unknown, request: unknown) => void sent.push(request) };
-  await startWelcome(context as never, transport as never, () => null);
-  await attempts[0]?.();
+    self: { name: 'nas' },
+    scheduler: time.scheduler,
+    network: { record: <Value>({ name }: { name: string }) => records[name] as Value },
+  });
+  vi.spyOn(context.machine.engine, 'error', 'get').mockReturnValue(engineError);
+  const transport = { send: async (_: unknown, request: unknown) => void sent.push(request), call: unused };
+  await startWelcome({ ...context, gapCount: () => 2 }, transport, () => null);
+  await time.advance(40_000);
   return JSON.stringify(sent);
 }
 

@@ -43,8 +43,12 @@ interface Settings {
   readonly notifyWelcome: string | null;
 }
 
+export interface Gaps {
+  readonly gapCount: () => number;
+}
+
 export async function startWelcome(
-  context: FeatureContext<Settings>,
+  context: FeatureContext<Settings> & Gaps,
   transport: ReceiverTransport,
   currentPageUrl: () => string | null,
 ): Promise<void> {
@@ -75,7 +79,7 @@ export async function startWelcome(
 }
 
 /** The message is sent like a resolved message, so that it opens no alert and wakes nobody. */
-function welcomeMessage(context: FeatureContext<Settings>, pageUrl: string | null): Notification {
+function welcomeMessage(context: FeatureContext<Settings> & Gaps, pageUrl: string | null): Notification {
   const { self, settings } = context;
   const page = pageUrl === null ? [] : [`Web UI: ${pageUrl}`];
   const draft = {
@@ -95,8 +99,8 @@ function countOf(count: number, noun: string): string {
 }
 
 /** What was never watched sends no message of its own, so the first message counts the gaps that can be closed. */
-function describeGaps(context: FeatureContext): string {
-  const count = context.gapCount?.() ?? 0;
+function describeGaps({ gapCount }: Gaps): string {
+  const count = gapCount();
   return count === 0 ? '' : ` "starling doctor" lists ${describeGapCount(count)} in what is watched.`;
 }
 

@@ -15,7 +15,7 @@ import {
   startMsOf,
 } from '@starling/contract';
 import { incidentLabelOf } from '../../core/incidents/problem.js';
-import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { finderViewOf } from '../../core/finder.js';
 import { isHarm, kindOf } from '../../core/finding-kinds.js';
 import type { EntryDraft, ReplicatedEntry } from '../../core/replicated/entries.js';
@@ -36,7 +36,7 @@ const minClockStepMs = 30_000;
 /** After this time, even an idle node has measured the new offset of its clock, and a new process knows all findings. */
 const settlingMs = 180_000;
 
-type Context = Pick<FeatureContext, 'self' | 'clock' | 'network' | 'findings' | 'problems' | 'isRevoked' | 'log'>;
+type Context = Needs<'self' | 'clock' | 'network' | 'findings' | 'problems' | 'isRevoked' | 'log'>;
 
 export class Acknowledgements {
   /** The start of this process, or the last step of its clock. */

@@ -1,7 +1,9 @@
 import type { ApiClient, Finding, NodeStatus, RouteHandlers } from '@starling/contract';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
-import type { FeatureContext } from '../../core/feature.js';
+import { contextOf, unused } from '../../core/context.fixture.js';
+import { allExceptions } from '../../core/exceptions.js';
+import type { PolicyInForce } from '../../core/policy/policy.js';
 import { finderViewOf } from '../../core/finder.js';
 import { notificationsKind } from '../../records/notification-records.js';
 import type { ReplicatedEntry } from '../../core/replicated/entries.js';
@@ -40,26 +42,38 @@ async function start(files = new Map<string, string>()) {
   ];
   let onRecord = (_node: string, _entries: readonly ReplicatedEntry[]) => {};
   let published: readonly ReplicatedEntry[] = [];
-  const feature = await silencesFeature.start({
-    ...new MemoryDirectory(new VirtualTime(), files).context,
-    self,
-    settings: { announcesSilences: true },
-    clock: { now: () => now },
-    log: { info: () => {}, warn: () => {} },
-    findings: () => findings,
-    guard: (work: () => unknown) => work(),
-    nodesWithout: () => ['web', 'db'],
-    isRevoked: (id: string) => revoked.has(id),
-    publish: (_: unknown, entries: readonly ReplicatedEntry[]) => (published = entries),
-    network: {
-      ...{ asOf: () => asOf, statuses },
-      nodeCount: () => statuses().length,
-      record: (kind: unknown, id: string) =>
-        kind === silencesKind ? members.get(id) : kind === notificationsKind && id === 'db' ? [] : undefined,
-      onRecord: (_: unknown, listener: typeof onRecord) => (onRecord = listener),
+  const context = contextOf(
+    {
+      self,
+      settings: { announcesSilences: true },
+      clock: { now: () => now },
+      publish: (_, entries) => void (published = entries as ReplicatedEntry[]),
+      network: {
+        asOf: () => asOf,
+        statuses,
+        nodeCount: () => statuses().length,
+        record: <Value>(kind: unknown, id: string) =>
+          (kind === silencesKind
+            ? members.get(id)
+            : kind === notificationsKind && id === 'db'
+              ? []
+              : undefined) as Value,
+        onRecord: (_, listener) => (onRecord = listener as typeof onRecord),
+      },
     },
-    policy: () => ({ checks: [{ name: 'blog' }] }),
-  } as unknown as FeatureContext<never>);
+    new MemoryDirectory(new VirtualTime(), files),
+  );
+  const policy = { checks: [{ name: 'blog' }] } as unknown as PolicyInForce;
+  const feature = await silencesFeature.start({
+    ...context,
+    policy: () => policy,
+    noteLapse: () => undefined,
+    findings: () => findings,
+    problems: { open: () => [], ended: unused, interrupted: unused, resume: unused },
+    exceptions: allExceptions,
+    nodesWithout: () => ['web', 'db'],
+    isRevoked: (id) => revoked.has(id),
+  });
   onTestFinished(() => feature.stop?.());
   const handlers = feature.handlers as RouteHandlers;
   const reviewed = (): readonly Finding[] =>

@@ -21,6 +21,7 @@ import { findingKinds } from '../../core/finding-kinds.js';
 import { rulesKind } from '../../core/rules/rules-record.js';
 import { ownerSelectorOf } from '../../core/policy/owner-selector.js';
 import type { Feature, FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { currentViewOf, type Finder, finderViewOf } from '../../core/finder.js';
 import { agreedEntrances } from '../../records/entrances/agreed.js';
 import { allFormerNamesOf } from '../../records/entrances/former-names.js';
@@ -46,7 +47,10 @@ const settings = {
   ),
 } as const;
 
-export const silencesFeature: Feature<typeof settings> = {
+type OwnNeeds = Needs<'policy' | 'noteLapse' | 'findings' | 'problems' | 'exceptions' | 'nodesWithout' | 'isRevoked'>;
+type Context = FeatureContext & OwnNeeds;
+
+export const silencesFeature: Feature<typeof settings, OwnNeeds> = {
   settings,
   start: async (ownContext) => {
     const context = { ...ownContext, clock: majorityClockOf(ownContext.clock) };
@@ -80,7 +84,7 @@ export const silencesFeature: Feature<typeof settings> = {
   },
 };
 
-function startAnnouncements({ clock, network, policy, scheduler }: FeatureContext, begun: () => Silence[]): Finder {
+function startAnnouncements({ clock, network, policy, scheduler }: Context, begun: () => Silence[]): Finder {
   const silences = new SilenceAnnouncements(begun());
   const mutes = new MuteAnnouncements(policy()?.mutes ?? []);
   const observeMutes = (): void => {
@@ -96,7 +100,7 @@ function startAnnouncements({ clock, network, policy, scheduler }: FeatureContex
   };
 }
 
-async function put({ self }: FeatureContext, replica: Replica, draft: EntryDraft): Promise<void> {
+async function put({ self }: Context, replica: Replica, draft: EntryDraft): Promise<void> {
   const rejection = await replica.put(draft, self);
   if (rejection === null) return;
   const advice = 'Cancelled ones count until their end. Use one silence for a label instead of many for nodes.';
@@ -107,7 +111,7 @@ async function put({ self }: FeatureContext, replica: Replica, draft: EntryDraft
   throw new ProblemError('silence-rejected', detail);
 }
 
-function silenceHandlers(context: FeatureContext, replica: Replica): Partial<RouteHandlers> {
+function silenceHandlers(context: Context, replica: Replica): Partial<RouteHandlers> {
   const { self, network, clock, log } = context;
   const answer = (silences: readonly Silence[]): SilencesResponse => {
     const [asOf, nodes, findings] = [network.asOf(), network.statuses(), context.findings()];
@@ -160,7 +164,7 @@ function silenceHandlers(context: FeatureContext, replica: Replica): Partial<Rou
   };
 }
 
-function knownRuleNames({ network, findings, policy }: FeatureContext): Set<string> {
+function knownRuleNames({ network, findings, policy }: Context): Set<string> {
   const rules = network.statuses().flatMap(({ id }) => network.record(rulesKind, id)?.rules ?? []);
   const view = currentViewOf(network);
   const { shown, watchedNames } = agreedEntrances(view);

@@ -12,14 +12,15 @@
  * The node calls the grouping itself. This feature adds the declared edges and the faults of most machines, and serves the
  * graph.
  */
-import type { Feature } from '../feature.js';
+import type { Feature, NoSettings } from '../feature.js';
+import type { Needs } from '../needs.js';
 import { finderViewOf } from '../finder.js';
 import { findNode } from '../find-node.js';
 import { declaredPart } from './declared.js';
 import { withCommonFaults } from './everywhere.js';
 import { listGraph } from './listing.js';
 
-export const graphFeature: Feature = {
+export const graphFeature: Feature<NoSettings, Needs<'policy' | 'findings' | 'graph'>> = {
   start: ({ policy, network, findings, graph }) => ({
     graph: (view) => declaredPart(policy() ?? { checks: [], jobs: [] }, view),
     review: withCommonFaults,

@@ -4,7 +4,7 @@
  * know of such a loss, so these nodes publish it in their policy status, and every sender derives the same finding.
  */
 import { happened, inState, listOf } from '@starling/contract';
-import type { FeatureContext } from '../feature.js';
+import type { Lapse } from '../needs.js';
 import type { FinderView, FindingDraft } from '../finder.js';
 import type { KeptEntry } from '../replicated/entries-file.js';
 import type { ReplicatedEntry } from '../replicated/entries.js';
@@ -44,7 +44,7 @@ export async function lostEditsOf(
 }
 
 /** Returns the losses that this node reports now. */
-export function currentLosses(lapses: FeatureContext['lapses'], lostEdits: readonly Loss[], nowMs: number): Loss[] {
+export function currentLosses(lapses: ReadonlyMap<string, Lapse>, lostEdits: readonly Loss[], nowMs: number): Loss[] {
   const ageOf = ({ sinceMs }: Loss): number => Math.abs(nowMs - sinceMs);
   const lapsed = [...lapses].map(([name, lapse]): Loss => ({ type: 'lapsed', name, ...lapse }));
   return [...lostEdits, ...lapsed.filter((loss) => loss.type === 'displaced' || ageOf(loss) >= lapseDelayMs)].filter(

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { NodeStatus, RouteHandlers } from '@starling/contract';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { RulesSource } from '../rules/rules-source.js';
-import type { FeatureContext } from '../feature.js';
+import { contextOf, settingsOf } from '../context.fixture.js';
 import { finderViewOf } from '../finder.js';
 import { openSystemHost } from '../../platform/machine/system-host.js';
 import { type EntrySigner, type ReplicatedEntry, signEntry } from '../replicated/entries.js';
@@ -46,26 +46,26 @@ async function start(path: string | null = null) {
     record: <Value>(kind: unknown, id: string) => (kind === policyStatusKind ? statuses.get(id) : undefined) as Value,
   };
   let onRecord = (_node: string, _entries: readonly ReplicatedEntry[]) => {};
-  const feature = await policyFeature.start({
-    ...new MemoryDirectory(time).context,
-    settings: { policy: path, operatorKeys: [operator.id], checks: true },
-    self: { id: 'self', name: 'self', cluster: 'starling', labels: () => labels.current },
-    machine: { host: openSystemHost() },
-    isIdle: () => false,
-    lapses: new Map(),
-    log: { info: () => {}, warn: () => {} },
-    guard: (call: () => unknown) => work.push(call()),
-    nodesWithout: () => ['old'],
-    publish: (kind: unknown, value: PolicyStatus) => kind === policyStatusKind && statuses.set('self', value),
-    network: { ...network, onRecord: (_: unknown, listener: typeof onRecord) => (onRecord = listener) },
-  } as unknown as FeatureContext<never>);
+  const context = contextOf(
+    {
+      settings: settingsOf(policyFeature, { policy: path, operatorKeys: [operator.id] }),
+      self: { labels: () => labels.current },
+      machine: { host: openSystemHost() },
+      guard: (call) => void work.push(call()),
+      publish: (kind, value) =>
+        void (kind.number === policyStatusKind.number && statuses.set('self', value as PolicyStatus)),
+      network: { ...network, onRecord: (_, listener) => (onRecord = listener as typeof onRecord) },
+    },
+    new MemoryDirectory(time),
+  );
+  const feature = await policyFeature.start({ ...context, nodesWithout: () => ['old'] });
   onTestFinished(() => feature.stop?.());
   const handlers = feature.handlers as RouteHandlers;
   return {
     statuses,
     labels,
-    policy: () => feature.policy?.(),
-    checks: () => feature.policy?.()?.checks.map(({ name }) => name),
+    policy: () => feature.offers.policy(),
+    checks: () => feature.offers.policy()?.checks.map(({ name }) => name),
     texts: () =>
       feature.findings?.(finderViewOf({ asOf: network.asOf(), nodes, record: network.record })).map(({ text }) => text),
     describe: () => handlers.getPolicy({ params: {}, query: {} }),

@@ -11,15 +11,15 @@
  * a present key signs any policy. The removed key can set nothing new.
  * Such a lapse is a finding, and so is an edit that was lost (losses.ts).
  *
- * Other features read the policy through `context.policy()`. This feature starts first, so that the saved policy is in
- * force before any rule is evaluated.
+ * The saved policy is in force when `start` returns the function `policy`, and so before any rule is evaluated.
  */
 import { type PolicyResponse, ProblemError } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { readOneOf, readPath, readText, setting, type ValidSettingValues } from '@starling/runtime';
 import { hasCrossed } from './ancestry.js';
 import { checkSettings } from './check-settings.js';
-import type { Feature, FeatureContext } from '../feature.js';
+import type { FeatureContext, Provider } from '../feature.js';
+import type { Lapse, Needs } from '../needs.js';
 import type { ReplicatedEntry } from '../replicated/entries.js';
 import type { EntryRejection } from '../replicated/entry-set.js';
 import { type Replica, replicate } from '../replicated/node.js';
@@ -57,7 +57,8 @@ const settings = {
   ),
 } as const;
 
-type Context = FeatureContext<ValidSettingValues<typeof settings>>;
+type OwnNeeds = Needs<'nodesWithout'>;
+type Context = FeatureContext<ValidSettingValues<typeof settings>> & OwnNeeds;
 type PendingNode = PolicyResponse['pending'][number];
 
 /** The Helm chart mounts its value `policy` here. */
@@ -73,16 +74,20 @@ const rejectionTexts: Partial<Record<EntryRejection, string>> = {
 
 const publishedFindings: Finder = derived((view) => [...policyFindings(view), ...lossFindings(view)]);
 
-export const policyFeature: Feature<typeof settings> = {
+export const policyFeature: Provider<typeof settings, OwnNeeds, Needs<'policy' | 'noteLapse'>> = {
   settings,
+  fallbacks: { policy: () => null, noteLapse: () => undefined },
   async start(context) {
     const { guard } = context;
     const { policy: path, operatorKeys, checks: runsChecks } = context.settings;
     const own = new OwnPolicy(context, { watchesFile: path !== null, runsChecks });
     let applying: Promise<void> = Promise.resolve();
     let lostEdits: readonly Loss[] = [];
+    const lapses = new Map<string, Lapse>();
+    const noteLapse = (kindName: string, lapse: Lapse | null): void =>
+      void (lapse === null ? lapses.delete(kindName) : lapses.set(kindName, lapse));
     const reportLosses = (): void => {
-      const losses = currentLosses(context.lapses, lostEdits, context.clock.now().wallMs);
+      const losses = currentLosses(lapses, lostEdits, context.clock.now().wallMs);
       // A node with a policy file does not depend on the signed policy.
       const usesFile = own.current()?.source === 'file';
       own.setLosses(losses.filter(({ type, name }) => !usesFile || (type !== 'crossed' && name !== policyKind.name)));
@@ -116,7 +121,8 @@ export const policyFeature: Feature<typeof settings> = {
             : { ok: false, reason: `the file cannot be read: ${content.message}` },
         ),
       );
-    const replica: Replica = await replicate(context, {
+    const replicaContext = { ...context, noteLapse };
+    const replica: Replica = await replicate(replicaContext, {
       kind: policyKind,
       maySign: (signer) => operatorKeys.includes(signer),
       onChange: () => guard(() => applyEntry(replica)),
@@ -127,7 +133,7 @@ export const policyFeature: Feature<typeof settings> = {
     await applyEntry(replica);
     const doubts = new DoubtWatcher();
     return {
-      policy: () => own.current(),
+      offers: { policy: () => own.current(), noteLapse },
       findings: (view) => [
         ...publishedFindings(view),
         ...doubts.findings(own.current(), view, context.clock.now().monotonicMs),

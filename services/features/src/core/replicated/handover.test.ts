@@ -4,6 +4,8 @@ import { expect, it, vi } from 'vitest';
 import { type StateDeclaration, stored } from '../state.js';
 import { confirmedEntries } from './confirmed-entries.js';
 import { Handover, type HandoverOptions } from './handover.js';
+import type { Task } from '../../platform/scheduler.js';
+import { unused } from '../context.fixture.js';
 
 const file: StateDeclaration<unknown> = {
   name: 'words',
@@ -22,13 +24,18 @@ async function join(
 ): Promise<{ copies: unknown; warnings: number }> {
   const warn = vi.fn();
   const due: (() => unknown)[] = [];
-  const after = (delayMs: number, work: () => unknown): object => {
+  const after = (delayMs: number, work: () => unknown): Task => {
     if (delayMs === 0) work();
     else due.push(work);
     return { cancel: () => undefined };
   };
   const start = (isFirstRun: boolean, questions: Partial<HandoverOptions['questions']>): Handover =>
-    new Handover({ isFirstRun, questions, scheduler: { after }, log: { warn } } as unknown as HandoverOptions);
+    new Handover({
+      isFirstRun,
+      questions: { ask: unused, answer: unused, ...questions },
+      scheduler: { after },
+      log: { warn },
+    });
   const emit = (to: Handover | undefined, event: object): void => void to?.onEvent(event as EngineEvent);
   const joiner: Handover = start(true, {
     ask: ({ ticket, nodes, payload }) => {

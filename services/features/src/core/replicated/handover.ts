@@ -8,7 +8,8 @@
  */
 import type { EngineEvent, NodeId } from '@starling/gossip';
 import type { Task } from '../../platform/scheduler.js';
-import type { FeatureContext } from '../feature.js';
+import type { FeatureContext, NoSettings, Provider } from '../feature.js';
+import type { Needs } from '../needs.js';
 import { formatState, type Heir, parseState, type StateDeclaration } from '../state.js';
 import {
   decodePage,
@@ -21,7 +22,8 @@ import {
   textOfPages,
 } from './handover-payloads.js';
 
-export interface HandoverOptions extends Pick<FeatureContext, 'questions' | 'scheduler'> {
+export interface HandoverOptions extends Needs<'questions'> {
+  readonly scheduler: Pick<FeatureContext['scheduler'], 'after'>;
   readonly isFirstRun: boolean;
   readonly log: Pick<FeatureContext['log'], 'warn'>;
 }
@@ -53,6 +55,18 @@ export function ofCluster<Value, Stored>(
   return { ...declaration, name: `${declaration.name} ${scope}` };
 }
 
+export const handoverFeature: Provider<NoSettings, Needs<'questions'>, Needs<'handOver'>> = {
+  fallbacks: { handOver: () => undefined },
+  start: (context) => {
+    const handover = new Handover({ ...context, isFirstRun: context.self.isFirstRun === true });
+    return {
+      offers: { handOver: (declaration, heir) => handover.add(declaration, heir) },
+      onEvent: (event) => handover.onEvent(event),
+      stop: () => handover.stop(),
+    };
+  },
+};
+
 export class Handover {
   readonly #options: HandoverOptions;
   readonly #states = new Map<string, SharedState>();
@@ -71,8 +85,7 @@ export class Handover {
     this.#states.set(declaration.name, { declaration, heir, isSettled: !this.#options.isFirstRun, answers: null });
   }
 
-  /** Returns true if the event was a question for a copy, which no feature must answer again. */
-  onEvent(event: EngineEvent): boolean {
+  onEvent(event: EngineEvent): void {
     if (event.type === 'peer-up') {
       if (this.#peersByConnection.size === 0) this.#scheduleRound(0);
       this.#peersByConnection.set(event.connection, event.peer);
@@ -83,12 +96,11 @@ export class Handover {
       const page = decodePage(event.payload);
       if (page !== null) this.#open.get(event.ticket)?.pages.set(event.origin, page);
     }
-    if (event.type !== 'question-received') return false;
+    if (event.type !== 'question-received') return;
     const asked = decodePageQuestion(event.payload);
-    if (asked === null) return false;
+    if (asked === null) return;
     const { scheduler, questions } = this.#options;
     scheduler.after(0, () => questions.answer(event.question, this.#answerTo(asked)));
-    return true;
   }
 
   stop(): void {

@@ -1,5 +1,6 @@
 /** Replicates entries that any member may sign, such as silences and the notes on incidents. */
 import type { FeatureContext } from '../feature.js';
+import type { Needs } from '../needs.js';
 import type { ReplicatedKind } from './entries.js';
 import { type Replica, type ReplicaOptions, replicate } from './node.js';
 import { admittedSigners } from './signers.js';
@@ -16,7 +17,7 @@ export function majorityClockOf(clock: FeatureContext['clock']): FeatureContext[
 }
 
 export async function replicateMemberEntries(
-  context: FeatureContext,
+  context: FeatureContext & Needs<'isRevoked' | 'noteLapse'>,
   kind: ReplicatedKind,
   { onChange, ...options }: Pick<ReplicaOptions, 'onChange' | 'describeDisplaced'> = {},
 ): Promise<Replica> {

@@ -7,6 +7,7 @@ import { type Replica, type ReplicaContext, replicate } from './node.js';
 import { repeatRoundMs } from './repeaters.js';
 import { createSigner, hourMs, notesKind as kind } from './replicated.fixture.js';
 import { publishingTo } from '../record-publisher.fixture.js';
+import type { Lapse } from '../needs.js';
 
 let time: VirtualTime;
 /** How far the wall clocks of all nodes are ahead. */
@@ -20,7 +21,7 @@ type Entries = readonly ReplicatedEntry[];
 interface TestNode {
   id: string;
   changes: number;
-  lapses: NonNullable<ReplicaContext['lapses']>;
+  lapses: Map<string, Lapse>;
   replica: Replica;
   tasks: TaskGroup;
   record?: Entries;
@@ -65,7 +66,7 @@ async function createNetwork(size: number, maySign = () => true) {
         for (const other of running.values()) other.listener?.(node.id, node.record);
       }),
       state: disk.state,
-      lapses: node.lapses,
+      noteLapse: (name, lapse) => void (lapse === null ? node.lapses.delete(name) : node.lapses.set(name, lapse)),
       scheduler: node.tasks,
     };
     node.replica = await replicate(context, {

@@ -8,6 +8,7 @@ import {
   type ReplicaOptions as NetworkOptions,
 } from '@starling/network/replicated';
 import type { FeatureContext } from '../feature.js';
+import type { CoreOffers } from '../needs.js';
 import type { Scheduler } from '../../platform/scheduler.js';
 import type { ReplicatedEntry, ReplicatedKind } from './entries.js';
 
@@ -24,7 +25,6 @@ export interface ReplicaOptions extends Omit<NetworkOptions, 'keepsLapsed' | 'is
   readonly describeDisplaced?: (entry: ReplicatedEntry) => string | null;
 }
 
-/** The node services that the replication of entries needs: a subset of `FeatureContext`. */
 export interface ReplicaContext {
   readonly self: { readonly id: NodeId; readonly cluster: string };
   readonly network: {
@@ -36,7 +36,7 @@ export interface ReplicaContext {
   readonly state: FeatureContext['state'];
   readonly scheduler: Scheduler;
   readonly guard: (work: () => unknown) => void;
-  readonly lapses?: FeatureContext['lapses'];
+  readonly noteLapse: CoreOffers['noteLapse'];
   readonly clock: Pick<FeatureContext['clock'], 'now'>;
   readonly log: { warn(fields: object, message: string): void };
 }
@@ -73,7 +73,7 @@ function noteLapse(context: ReplicaContext, options: ReplicaOptions, kept: reado
   const lost = kept.filter(({ reason }) => reason === type);
   const entries = lost.map(({ entry }) => entry);
   const [newest] = lost;
-  if (newest === undefined) return void context.lapses?.delete(kind.name);
+  if (newest === undefined) return context.noteLapse(kind.name, null);
   const text = describeLapse?.(entries) ?? listOf(entries.flatMap((entry) => describeDisplaced?.(entry) ?? []));
-  context.lapses?.set(kind.name, { sinceMs: newest.sinceMs, text, ...(type === 'displaced' && { type }) });
+  context.noteLapse(kind.name, { sinceMs: newest.sinceMs, text, ...(type === 'displaced' && { type }) });
 }

@@ -2,6 +2,7 @@
 import type { SeedsResponse } from '@starling/contract';
 import type { ValidSettingValues } from '@starling/runtime';
 import type { FeatureContext } from '../feature.js';
+import type { Needs } from '../needs.js';
 import type { ReplicatedEntry, ReplicatedKind } from './entries.js';
 import type { EntryRejection } from './entry-set.js';
 import { type ReplicaOptions, replicate } from './node.js';
@@ -23,7 +24,7 @@ const rejectionTexts: Partial<Record<EntryRejection, string>> = {
 };
 
 export async function replicateOperatorEntry(
-  context: FeatureContext<ValidSettingValues<typeof operatorKeySettings>>,
+  context: FeatureContext<ValidSettingValues<typeof operatorKeySettings>> & Needs<'nodesWithout' | 'noteLapse'>,
   kind: ReplicatedKind,
   options: Pick<ReplicaOptions, 'onChange' | 'describeLapse'> = {},
 ): Promise<OperatorEntry> {

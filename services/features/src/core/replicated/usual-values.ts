@@ -5,6 +5,7 @@
 import { machinesKind } from '../../records/kubernetes/machines-record.js';
 import type { RecordKind } from '../../records/record-kind.js';
 import type { FeatureContext } from '../feature.js';
+import type { Needs } from '../needs.js';
 import type { StateDeclaration } from '../state.js';
 import { confirmedEntries } from './confirmed-entries.js';
 import { ofCluster } from './handover.js';
@@ -30,7 +31,7 @@ const saveIntervalMs = 30 * 60_000;
 
 /** Resolves to a function that returns what any node of the cluster has learned about a name. */
 export async function openUsualValues<Usual, Published>(
-  context: FeatureContext,
+  context: FeatureContext & Needs<'handOver'>,
   scope: string,
   { file, kind, valuesOf, rankOf }: UsualSource<Usual, Published>,
 ): Promise<(name: string) => UsualValue<Usual> | undefined> {

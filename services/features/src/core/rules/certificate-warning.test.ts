@@ -1,29 +1,33 @@
-import type { MetricDefinition } from '@starling/gossip';
 import { expect, it } from 'vitest';
 import { expiryRemedyOf, explainExpiry, gatewayCertificateReading, readValidity } from './certificates.js';
 import { conditionsFeature } from './node.js';
 import { conditionsKind } from './record.js';
+import type { RunningFeature } from '../feature.js';
+import { contextOf, settingsOf } from '../context.fixture.js';
 
 const dayMs = 86_400_000;
 const notAfterMs = Date.UTC(2036, 11, 23, 14, 30);
 
 /** Returns the alerts that a node publishes when its ten-year certificate has `daysLeft` days left. */
-async function conditionsWith(daysLeft: number, obstacle: string | null = null): Promise<unknown> {
+async function conditionsWith(
+  daysLeft: number,
+  obstacle: 'cert-manager' | 'the API server' | null = null,
+): Promise<unknown> {
   let published: unknown = [];
-  const feature = await conditionsFeature.start({
-    settings: { rules: null },
-    self: {
-      certificate: () => ({ notBeforeMs: notAfterMs - 3_650 * dayMs, notAfterMs }),
-      renewalObstacle: () => obstacle,
-    },
-    clock: { now: () => ({ monotonicMs: 0, wallMs: notAfterMs - daysLeft * dayMs }) },
-    log: { info: () => {}, warn: () => {} },
+  const feature: RunningFeature = await conditionsFeature.start({
+    ...contextOf({
+      settings: settingsOf(conditionsFeature),
+      self: {
+        certificate: () => ({ notBeforeMs: notAfterMs - 3_650 * dayMs, notAfterMs }),
+        renewalObstacle: () => obstacle,
+      },
+      clock: { now: () => ({ monotonicMs: 0, wallMs: notAfterMs - daysLeft * dayMs }) },
+      publish: (kind, value) => void (kind.number === conditionsKind.number && (published = value)),
+    }),
     policy: () => null,
-    network: { record: () => undefined },
-    state: async () => ({ loaded: null, track: () => {}, save: async () => {} }),
-    explanations: (rule: string, metric: MetricDefinition) => [feature.explainCondition?.(rule, metric) ?? []].flat(),
-    publish: (kind: unknown, value: unknown) => kind === conditionsKind && (published = value),
-  } as unknown as Parameters<typeof conditionsFeature.start>[0]);
+    storedSeries: () => [],
+    explanations: (rule, metric) => [feature.explainCondition?.(rule, metric) ?? []].flat(),
+  });
   feature.onReadings?.([], true);
   return published;
 }

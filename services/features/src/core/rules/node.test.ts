@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { FeatureContext } from '../feature.js';
+import { contextOf, settingsOf } from '../context.fixture.js';
 import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
 import { MemoryDirectory } from '../../platform/virtual-time.fixture.js';
 import { conditionsFeature } from './node.js';
@@ -13,18 +13,19 @@ async function start(rules: string | null) {
   if (rules !== null) host.files.set('/rules.json', rules);
   const published = new Map<unknown, unknown>();
   const feature = await conditionsFeature.start({
-    ...new MemoryDirectory(host.time).context,
-    settings: { rules: '/rules.json' },
-    machine: host.open(),
-    self: { certificate: () => ({ notBeforeMs: 0, notAfterMs: 8e15 }) },
-    log: { info: () => {}, warn: () => {} },
-    isIdle: () => true,
+    ...contextOf(
+      {
+        settings: settingsOf(conditionsFeature, { rules: '/rules.json' }),
+        machine: host.open(),
+        isIdle: () => true,
+        publish: (kind, value) => void published.set(kind, value),
+      },
+      new MemoryDirectory(host.time),
+    ),
     policy: () => null,
-    past: {},
-    network: { record: () => undefined },
+    storedSeries: () => [],
     explanations: () => [],
-    publish: (kind: unknown, value: unknown) => published.set(kind, value),
-  } as unknown as FeatureContext<never>);
+  });
   const evaluate = (): unknown => {
     feature.onReadings?.([queue], true);
     return published.get(conditionsKind) ?? [];

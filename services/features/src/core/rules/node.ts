@@ -12,9 +12,10 @@ import { isDeepStrictEqual } from 'node:util';
 import type { RulesResponse } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
 import { readPath, setting, type ValidSettingValues } from '@starling/runtime';
-import { type Feature, type FeatureContext, FeatureStartError, type Reading, type RunningFeature } from '../feature.js';
+import { type FeatureContext, FeatureStartError, type Provider, type Reading } from '../feature.js';
+import type { Needs } from '../needs.js';
 import { findNode } from '../find-node.js';
-import type { SeriesReading } from '../series.js';
+import type { SeriesReading, StoredSeries } from '../series.js';
 import type { State } from '../state.js';
 import { watchFile } from '../watch-file.js';
 import {
@@ -58,7 +59,8 @@ const settings = {
   ),
 } as const;
 
-type Context = FeatureContext<ValidSettingValues<typeof settings>>;
+type OwnNeeds = Needs<'policy' | 'explanations'> & StoredSeries;
+type Context = FeatureContext<ValidSettingValues<typeof settings>> & OwnNeeds;
 
 /** Maximum number of conditions that one evaluation writes to the log. A rule may apply to thousands of series. */
 const maxLogged = 50;
@@ -67,15 +69,16 @@ const maxLogged = 50;
  */
 const countIntervalMs = 60_000;
 
-export const conditionsFeature: Feature<typeof settings> = {
+export const conditionsFeature: Provider<typeof settings, OwnNeeds, Needs<'rule'>> = {
   settings,
-  start: async (context): Promise<RunningFeature> => {
+  fallbacks: { rule: () => undefined },
+  start: async (context) => {
     const source = await openRules(context);
     const conditions = new OwnConditions(context, source, await context.state(conditionsFile));
     const gatewayValidity = await watchGatewayCertificate(context);
     return {
       findings: derived((view) => [...conditionFindings(view), ...unmatchedRuleFindings(view)]),
-      rule: (name) => source.ruleSet.rules[name],
+      offers: { rule: (name) => source.ruleSet.rules[name] },
       onReadings: (readings, isComplete, series = []) =>
         conditions.onReadings(readings, series, isComplete, gatewayValidity()),
       explainCondition: (_rule, { name }) => {
@@ -248,11 +251,7 @@ class OwnConditions {
   }
 
   #summarize({ monotonicMs }: Now): void {
-    const summaries = summarizeRules(
-      this.#monitor.rules,
-      this.#metrics,
-      (metric) => this.#context.past.storedSeries?.(metric) ?? [],
-    );
+    const summaries = summarizeRules(this.#monitor.rules, this.#metrics, this.#context.storedSeries);
     const before = this.#summaries;
     const outline = ({ rules }: RuleSummaries): object => rules.map((one) => ({ ...one, series: one.series > 0 }));
     const isDue = monotonicMs - this.#summarizedAtMs >= countIntervalMs;

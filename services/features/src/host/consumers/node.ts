@@ -12,6 +12,7 @@
  */
 import { noteBlindSpot } from '../../core/blind-spots.js';
 import type { Feature } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { scanIntervalMs } from '../../platform/machine/machine.js';
 import { failedUnitMetric, FailedUnits, unmeasuredReading } from './failed-units.js';
 import { ConsumerMonitor, minIntervalMs } from './monitor.js';
@@ -33,7 +34,7 @@ const offReasons = {
   false: 'it is switched off',
 } as const;
 
-export const consumersFeature: Feature<typeof settings> = {
+export const consumersFeature: Feature<typeof settings, Needs<'rule' | 'isWatched' | 'registry'>> = {
   settings,
   start: (context) => {
     const { machine, clock, scheduler, guard, publish, isWatched, rule } = context;

@@ -1,6 +1,6 @@
 /** Publishes this machine's evidence for the graph, and scans early when a finding elsewhere awaits its cause. */
 import { subjectId } from '../../core/causes/subject.js';
-import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { endingsKind } from './endings.js';
 import { portUnitsKind, suspicionsKind } from './evidence.js';
 import type { ExpectationMonitor } from './monitor.js';
@@ -11,7 +11,7 @@ const minSearchGapMs = 5_000;
 const searchMs = 120_000;
 const maxClockJitterMs = 1_000;
 
-type Context = Pick<FeatureContext, 'clock' | 'graph' | 'publish' | 'scheduler' | 'self'>;
+type Context = Needs<'clock' | 'graph' | 'publish' | 'scheduler' | 'self'>;
 
 export class EvidencePublisher {
   readonly #context: Context;

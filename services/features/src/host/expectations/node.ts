@@ -13,6 +13,7 @@
 import type { ValidSettingValues } from '@starling/runtime';
 import { parseSubject, subjectId } from '../../core/causes/subject.js';
 import type { Feature, FeatureContext, RunningFeature } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { scanIntervalMs } from '../../platform/machine/machine.js';
 import { consumerSettings, expectationSettings, graceSettings, watchedParts } from '../../platform/machine/settings.js';
 import { probeSettings } from '../../platform/probes/settings.js';
@@ -50,7 +51,8 @@ const settings = {
   ...graceSettings,
 } as const;
 
-type Context = FeatureContext<ValidSettingValues<typeof settings>>;
+type OwnNeeds = Needs<'policy' | 'rule' | 'graph' | 'probes'>;
+type Context = FeatureContext<ValidSettingValues<typeof settings>> & OwnNeeds;
 
 /**
  * Up to this size of the network, all machines probe their name servers more often when one machine loses queries. In a
@@ -58,7 +60,7 @@ type Context = FeatureContext<ValidSettingValues<typeof settings>>;
  */
 const maxJoiningNodes = 50;
 
-export const expectationsFeature: Feature<typeof settings> = {
+export const expectationsFeature: Feature<typeof settings, OwnNeeds> = {
   settings,
   start: async (context): Promise<RunningFeature> => {
     context.machine.reads.onResult((what, reason, name) =>

@@ -3,6 +3,7 @@
  * servers that lose queries, are slow, or resolve only internal names are published as `ResolverHealth`.
  */
 import type { FeatureContext } from '../../core/feature.js';
+import type { NodeServices } from '../../core/needs.js';
 import { scanJitterMs } from '../../platform/machine/machine.js';
 import { ifUnread } from '../../platform/machine/errors.js';
 import { type DnsResult, dnsRetryMs } from '../../platform/probes/dns.js';
@@ -17,7 +18,7 @@ import type { Observer } from './observer.js';
 import { type ResolverHealth, resolverHealthKind } from './resolver-health.js';
 
 export interface ResolverContext extends Pick<FeatureContext, 'machine' | 'clock' | 'scheduler' | 'publish'> {
-  readonly probes: Pick<FeatureContext['probes'], 'queryDns'>;
+  readonly probes: Pick<NodeServices['probes'], 'queryDns'>;
 }
 
 /**

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { ConditionMonitor } from '../../core/rules/condition-monitor.js';
 import { defaultRules } from '../../core/rules/rules.js';
-import type { FeatureContext, Reading } from '../../core/feature.js';
+import type { Reading } from '../../core/feature.js';
+import { contextOf } from '../../core/context.fixture.js';
 import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
 import { jobsFeature } from './node.js';
 import { identifyProcess, jobMetrics, openRunMetric } from '../../records/job-runs.js';
@@ -17,7 +18,7 @@ async function startRun(limit = '') {
   host.files.set('/proc/1/stat', stat('S', 1)).set('/proc/7/stat', stat('S', 500));
   host.links.set('/proc/self/ns/pid', 'pid:[4026531836]');
   const process = identifyProcess(7, host.open());
-  const feature = await jobsFeature.start({ clock: time, machine: host.open() } as unknown as FeatureContext<never>);
+  const feature = await jobsFeature.start(contextOf({ clock: time, machine: host.open() }));
   const series = (name: string, labels: object, value: number): Reading => ({
     metric: { name, attributes: { job_name: 'backup', ...labels }, unit: 's', type: 'gauge', exponent: 0 },
     value,

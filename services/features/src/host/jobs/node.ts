@@ -8,7 +8,7 @@
  *     db-1: The job backup did not finish: its run from 2027-01-11 03:00 UTC was killed
  */
 import { formatTimestamp } from '@starling/contract';
-import type { Feature, FeatureContext, Reading, RunningFeature } from '../../core/feature.js';
+import type { Feature, Reading } from '../../core/feature.js';
 import { isAbsence, orUnknown, ReadError } from '../../platform/machine/errors.js';
 import { SustainedSet } from '../../platform/sustained.js';
 import { type Liveness, livenessOf, openRunMetric, type ProcFiles } from '../../records/job-runs.js';
@@ -27,7 +27,7 @@ const confirmationMs = 5_000;
 const maxOpenRuns = 256;
 
 export const jobsFeature: Feature = {
-  start({ clock, machine }: FeatureContext): RunningFeature {
+  start({ clock, machine }) {
     // The node's own /proc is used, since only there does the node know in which namespace the process ids count.
     const proc: ProcFiles = {
       read: (path) => emptyIfAbsent(() => machine.host.read(path)),

@@ -11,6 +11,7 @@
 import type { AsOf, NodeStatus } from '@starling/contract';
 import { readDuration, readOneOf, readText, setting } from '@starling/runtime';
 import type { Feature } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { watcherCount } from '../../records/kubernetes/agreement.js';
 import { machinesKind } from '../../records/kubernetes/machines-record.js';
 import { daemonSetSettings } from '../../platform/kubernetes/settings.js';
@@ -56,7 +57,7 @@ const settings = {
   ),
 } as const;
 
-export const clusterHealthFeature: Feature<typeof settings> = {
+export const clusterHealthFeature: Feature<typeof settings, Needs<'probes'>> = {
   settings,
   start: async (context) => {
     const { self, network, machine } = context;

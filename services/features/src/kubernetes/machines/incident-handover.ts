@@ -6,6 +6,7 @@
  */
 import { type Finding, groupBy, parseIncidentId, printable } from '@starling/contract';
 import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { completeFinding } from '../../core/finder.js';
 import { kindOf } from '../../core/finding-kinds.js';
 import { describeIncident, findIncident, type LoggedIncident } from '../../core/incidents/incident.js';
@@ -48,13 +49,16 @@ const endedIncidents: StateDeclaration<readonly Summary[]> = {
   ),
 };
 
-export function handOverIncidents(context: FeatureContext, scope: string): void {
-  const { network, past, clock, scheduler, self } = context;
+export function handOverIncidents(
+  context: FeatureContext & Needs<'handOver' | 'loggedIncidents' | 'adoptIncidents'>,
+  scope: string,
+): void {
+  const { network, loggedIncidents, adoptIncidents, clock, scheduler, self } = context;
   const adopt = (copies: readonly (readonly Summary[])[]): void => {
     const lists = copies.map((copy) => copy.slice(0, maxIncidents));
-    past.adopt?.(incidentsToAdopt(lists, past.logged(), clock.now().wallMs));
+    adoptIncidents(incidentsToAdopt(lists, loggedIncidents(), clock.now().wallMs));
   };
-  context.handOver(endedIncidents, { current: () => summariesOf(past.logged()), adopt });
+  context.handOver(endedIncidents, { current: () => summariesOf(loggedIncidents()), adopt });
 
   // Release 0.7.0 has its summaries in a record instead. A pod without a lasting volume needs them during the upgrade.
   let isDue = false;

@@ -12,6 +12,7 @@
 import { readDuration, setting } from '@starling/runtime';
 import { containerSettings, daemonSetSettings } from '../../platform/kubernetes/settings.js';
 import { type Feature, FeatureStartError, type Reading, type RunningFeature } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { kubeletGraph, machineFindings, reviewAbsences } from './findings.js';
 import { handOverIncidents } from './incident-handover.js';
 import { kubeletDiskReadings, quietImageCache } from './kubelet-disk.js';
@@ -30,7 +31,10 @@ const settings = {
   ),
 } as const;
 
-export const machinesFeature: Feature<typeof settings> = {
+export const machinesFeature: Feature<
+  typeof settings,
+  Needs<'handOver' | 'loggedIncidents' | 'adoptIncidents' | 'retire'>
+> = {
   settings,
   start: (context): RunningFeature => {
     const { daemonSet, machineGrace, containers } = context.settings;

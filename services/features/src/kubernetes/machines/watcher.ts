@@ -1,5 +1,5 @@
 /** Runs on the elected watchers: compares the machines that Kubernetes lists with the nodes that gossip knows. */
-import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import type { Cluster, ClusterSnapshot, ClusterWatch } from '../../platform/kubernetes/cluster.js';
 import { machinesKind, type MachinesRecord, type MachineState } from '../../records/kubernetes/machines-record.js';
 import {
@@ -12,7 +12,7 @@ import {
 import { Inquiries } from './inquiries.js';
 import { reportMachines, silentPods } from './report.js';
 
-type Context = WatcherContext & Pick<FeatureContext, 'retire'>;
+type Context = WatcherContext & Needs<'retire'>;
 
 /**
  * Before a machine is forgotten, the Kubernetes API is asked whether its Node object was really deleted. At most this

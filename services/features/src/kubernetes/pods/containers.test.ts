@@ -3,7 +3,7 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import type { NodeStatus } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
 import { MachineTree } from '../../platform/machine/machine-tree.fixture.js';
-import type { FeatureContext } from '../../core/feature.js';
+import { contextOf } from '../../core/context.fixture.js';
 import { completeFinding, finderViewOf, runFinders } from '../../core/finder.js';
 import { VirtualTime } from '../../platform/virtual-time.fixture.js';
 import { containerFindings, reviewLimitKills } from './findings.js';
@@ -30,15 +30,14 @@ async function startMachine(version: 1 | 2, containers: 'show' | 'notify' = 'sho
       `nr_periods ${count}\nnr_throttled ${count}\n`,
     );
   setRestarts(restartsBefore);
-  const context = {
+  const context = contextOf({
     settings: { containers },
     machine: tree.open(time),
     clock: time,
     scheduler: time.scheduler,
-    publish: (_kind: unknown, value: ContainersRecord) =>
-      (record = containersKind.decode(containersKind.encode(value))),
-  };
-  await containersFeature.start(context as unknown as FeatureContext<{ containers: 'show' }>);
+    publish: (kind, value) => void (record = containersKind.decode(kind.encode(value))),
+  });
+  await containersFeature.start(context);
   /** Lets time pass, and returns the findings. A non-alerting finding is in parentheses. */
   const scanAfter = (seconds: number): string[] => {
     time.advanceSync(seconds * 1_000);

@@ -4,6 +4,7 @@
  */
 import { toHex } from '@starling/gossip/format';
 import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { currentViewOf } from '../../core/finder.js';
 import { confirmedEntries } from '../../core/replicated/confirmed-entries.js';
 import { ofCluster } from '../../core/replicated/handover.js';
@@ -50,7 +51,7 @@ export const workloadChangesFile: StateDeclaration<ClusterChanges, ClusterChange
   }),
 };
 
-export async function openChangeLog(context: FeatureContext, scope: string): Promise<ChangeLog> {
+export async function openChangeLog(context: FeatureContext & Needs<'handOver'>, scope: string): Promise<ChangeLog> {
   const { network, clock, scheduler } = context;
   const log = new ChangeLog();
   const current = (): ClusterChanges => ({ scope, reports: log.all });

@@ -14,7 +14,8 @@
  */
 import { readBoolean, readDuration, readOneOf, readText, setting } from '@starling/runtime';
 import { labelKeysOf } from '../../core/policy/owner-selector.js';
-import type { Feature, FeatureContext, RunningFeature } from '../../core/feature.js';
+import type { Feature, RunningFeature } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { currentViewOf } from '../../core/finder.js';
 import { namedChangesOf } from '../../core/named-changes.js';
 import { servicesOfFailingEntrances } from '../../records/entrances/agreed.js';
@@ -63,9 +64,11 @@ const settings = {
 } as const;
 
 /** @param silencedLabelKeys returns the keys of the labels by which silences select namespaces and workloads */
-export const workloadsFeatureWith = (
-  silencedLabelKeys: (context: Pick<FeatureContext, 'network'>) => string[],
-): Feature<typeof settings> => ({
+interface OwnNeeds extends Needs<'policy' | 'handOver' | 'findings' | 'lastFindings'> {
+  readonly silencedLabelKeys: (context: Needs<'network'>) => string[];
+}
+
+export const workloadsFeature: Feature<typeof settings, OwnNeeds> = {
   settings,
   start: async (context): Promise<RunningFeature> => {
     const { daemonSet, workloads, workloadNamespaces, workloadGrace, applications, dnsService } = context.settings;
@@ -95,9 +98,9 @@ export const workloadsFeatureWith = (
       labelKeys: () => {
         const { routes = [], windows = [], mutes = [] } = context.policy() ?? {};
         const selectors = [...routes, ...windows, ...mutes].map(({ on = {} }) => on);
-        return [...new Set([...labelKeysOf(selectors), ...silencedLabelKeys(context)])].sort();
+        return [...new Set([...labelKeysOf(selectors), ...context.silencedLabelKeys(context)])].sort();
       },
-      namedChanges: () => namedChangesOf(context.past.findings(), ''),
+      namedChanges: () => namedChangesOf(context.lastFindings(), ''),
       workloadsWithFindings: () =>
         context
           .findings()
@@ -160,7 +163,7 @@ export const workloadsFeatureWith = (
       },
     };
   },
-});
+};
 
 /** A node without reports is no watcher, or has no answer of the API server, and so knows nothing about the rights. */
 function noteRights(

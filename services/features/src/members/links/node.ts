@@ -20,6 +20,7 @@ import {
 } from '@starling/gossip';
 import { readDuration, setting } from '@starling/runtime';
 import type { Feature, FeatureContext, Reading } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import type { Task } from '../../platform/scheduler.js';
 import { blame, type Reporter } from './blame.js';
 import { isNetworkFinding, meshFindings, missingZoneFindings, pairGraph } from './findings.js';
@@ -39,7 +40,8 @@ const settings = {
   ),
 } as const;
 
-type Context = FeatureContext<{ readonly networkWindowMs: number }>;
+type OwnNeeds = Needs<'policy' | 'rule' | 'findings' | 'nodesWithout' | 'links'>;
+type Context = FeatureContext<{ readonly networkWindowMs: number }> & OwnNeeds;
 
 /**
  * In the power-saving idle mode, links are checked less often, but still at least this many times in each evaluation
@@ -52,7 +54,7 @@ const minIdleTicks = 6;
  */
 const blamePauseMsPerNode = 500 / limits.maxSamplesPerSecond;
 
-export const meshFeature: Feature<typeof settings> = {
+export const meshFeature: Feature<typeof settings, OwnNeeds> = {
   settings,
   start: (context) => {
     const { network, findings } = context;

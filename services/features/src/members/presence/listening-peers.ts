@@ -7,7 +7,7 @@
  * long as a former peer stays silent.
  */
 import type { Address, ConnectionId, EngineEvent, NodeId } from '@starling/gossip';
-import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import type { Task } from '../../platform/scheduler.js';
 import { isSilent, type ListeningPeer, listeningLimits, listeningPeersKind } from '../../records/stalls.js';
 
@@ -23,13 +23,7 @@ interface FormerPeer {
 }
 
 export function watchLostPeers(
-  {
-    clock,
-    links,
-    network,
-    publish,
-    scheduler,
-  }: Pick<FeatureContext, 'clock' | 'links' | 'network' | 'publish' | 'scheduler'>,
+  { clock, links, network, publish, scheduler }: Needs<'clock' | 'links' | 'network' | 'publish' | 'scheduler'>,
   isSlowed: () => boolean,
 ): LostPeerWatch {
   const addresses = new Map<ConnectionId, Address>();

@@ -1,21 +1,12 @@
 import type { EngineEvent, RejectionReason } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import type { FeatureContext } from '../../core/feature.js';
+import { startMembership } from './node.fixture.js';
 import { finderViewOf } from '../../core/finder.js';
-import { MemoryDirectory, VirtualTime } from '../../platform/virtual-time.fixture.js';
-import { membershipFeature } from './node.js';
 import { rejectionMemoryMs } from './rejections.js';
 
 it('rejections that a healthy network never has are a finding until ten minutes after the last one', async () => {
   const now = { monotonicMs: 0, wallMs: Date.UTC(2026, 0, 1) };
-  const feature = await membershipFeature.start({
-    settings: {},
-    self: { id: 'a' },
-    network: { onRecord: () => {}, statuses: () => [] },
-    clock: { now: () => now },
-    scheduler: new VirtualTime().scheduler,
-    state: new MemoryDirectory(new VirtualTime()).state,
-  } as unknown as FeatureContext<never>);
+  const feature = await startMembership({ self: { id: 'a' }, clock: { now: () => now } });
   const reject = (reason: RejectionReason) =>
     feature.onEvent?.({ type: 'bundle-rejected', reason } as EngineEvent, now);
   const view = finderViewOf({ asOf: { node: 'a', name: 'a', time: '' }, nodes: [] });

@@ -9,6 +9,7 @@
 import type { RejectionReason } from '@starling/gossip';
 import { readBoolean, setting } from '@starling/runtime';
 import type { Feature } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { expiryRemedyOf, renewalSettings, renewerOf } from '../../core/rules/certificates.js';
 import { daemonSetSettings } from '../../platform/kubernetes/settings.js';
 import { graceSettings } from '../../platform/machine/settings.js';
@@ -50,7 +51,10 @@ const settings = {
   ),
 } as const;
 
-export const membershipFeature: Feature<typeof settings> = {
+export const membershipFeature: Feature<
+  typeof settings,
+  Needs<'policy' | 'lastFindings' | 'links' | 'retire' | 'retireSelf'>
+> = {
   settings,
   start: async ({
     settings: { shutdownGraceMs, isEphemeral, renewedBy, daemonSet },
@@ -62,7 +66,7 @@ export const membershipFeature: Feature<typeof settings> = {
     publish,
     state,
     policy,
-    past,
+    lastFindings,
     random,
     retire,
     retireSelf,
@@ -71,7 +75,7 @@ export const membershipFeature: Feature<typeof settings> = {
     if (isEphemeral) retireSelf();
     // Kubernetes stops a pod cleanly, so a pod that vanishes is a fault.
     if (isEphemeral && machine.host.system.container !== 'pod') publish(ephemeralKind, true);
-    forgetVanishedMachines({ clock, scheduler, random, past, retire });
+    forgetVanishedMachines({ clock, scheduler, random, lastFindings, retire });
     /** The records that this node has rejected recently, counted by reason. `lastMs` is on the monotonic clock. */
     const rejections = new Map<RejectionReason, RejectionSeries & { readonly lastMs: number }>();
     const isRecent = ({ lastMs }: { readonly lastMs: number }): boolean =>

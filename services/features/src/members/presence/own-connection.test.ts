@@ -3,6 +3,7 @@ import type { EngineEvent } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
 import { withoutInhibited } from '../../../../../test/support/findings.js';
 import type { RunningFeature } from '../../core/feature.js';
+import { startMembership } from './node.fixture.js';
 import { finderViewOf, runFinders } from '../../core/finder.js';
 import { Graph } from '../../core/causes/graph.js';
 import { groupFindings } from '../../core/causes/grouping.js';
@@ -10,7 +11,6 @@ import type { Stall } from '../../records/stalls.js';
 import { membershipFindings } from './findings.js';
 import { kindOf } from '../../core/finding-kinds.js';
 import { flappingFindings, flappingGraph, noOutages, type Outages, outagesKind } from './flapping.js';
-import { membershipFeature } from './node.js';
 
 /** Starts the membership feature of a node `host` in virtual time. Its only peers are `a` and `b`. */
 async function startHost() {
@@ -23,16 +23,12 @@ async function startHost() {
       { id: 'a', name: state.nameOfA, state: state.stateOfA, incarnation: state.incarnation },
       { id: 'b', name: 'b', state: 'alive', incarnation: state.incarnation },
     ].map((node) => ({ ...node, labels: {} }) as NodeStatus);
-  const feature = (await membershipFeature.start({
-    state: async () => ({ loaded: null }),
-    scheduler: { every: () => {} },
-    policy: () => null,
-    settings: { shutdownGraceMs: 300_000, isEphemeral: false },
-    self: { id: 'host', name: 'host' },
+  const feature = (await startMembership({
+    self: { id: 'host' },
     clock: { now },
-    network: { statuses: nodes, record: () => stallsOfPeers, onRecord: () => {} },
-    publish: (_kind: unknown, outages: Outages) => (state.outages = outages),
-  } as never)) as Required<RunningFeature>;
+    network: { statuses: nodes, record: <Value>() => stallsOfPeers as Value },
+    publish: (_kind, outages) => void (state.outages = outages as Outages),
+  })) as Required<RunningFeature>;
   const emit = (event: object) => feature.onEvent(event as EngineEvent, now());
   const connect = () => {
     ['a', 'b'].forEach((peer, connection) => emit({ type: 'peer-up', peer, connection }));

@@ -4,7 +4,7 @@
  */
 import { type Finding, startMsOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 
 const keptForMs = 24 * 3_600_000;
 const checkIntervalMs = 30 * 60_000;
@@ -19,10 +19,10 @@ export function findForgettableMachines(findings: readonly Finding[], wallMs: nu
 }
 
 export function forgetVanishedMachines(
-  context: Pick<FeatureContext, 'clock' | 'scheduler' | 'random' | 'past' | 'retire'>,
+  context: Needs<'clock' | 'scheduler' | 'random' | 'lastFindings' | 'retire'>,
 ): void {
-  const { clock, scheduler, random, past, retire } = context;
-  const find = (): NodeId[] => findForgettableMachines(past.findings(), clock.now().wallMs);
+  const { clock, scheduler, random, lastFindings, retire } = context;
+  const find = (): NodeId[] => findForgettableMachines(lastFindings(), clock.now().wallMs);
   scheduler.every(checkIntervalMs, () => {
     // One node's dismissal holds for the whole network, so a random delay spares the other nodes their records.
     if (find().length > 0) scheduler.after(random() * checkIntervalMs, () => retire(find()));

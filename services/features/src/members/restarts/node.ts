@@ -8,14 +8,21 @@
  * For example, three crashes within 15 minutes become one `crash-loop` finding, which replaces the findings about each
  * absence. A resolved absence gets a reason such as "the machine rebooted without a shutdown" (findings.ts).
  */
+import type { Finding } from '@starling/contract';
 import { isAbsence } from '../../core/finding-kinds.js';
-import type { Feature } from '../../core/feature.js';
+import type { NoSettings, Provider } from '../../core/feature.js';
 import { crashLoopFindings, withReasonOfReturn } from './findings.js';
 import { restartsKind } from '../../records/restarts-record.js';
 import { beginRun, type Boot, bootToleranceMs, runLogFile } from './run-log.js';
 import { derived } from '../../records/derived.js';
 
-export const restartsFeature: Feature = {
+interface Offers {
+  /** Adds to a resolved absence why the node was absent. Returns other findings unchanged. */
+  readonly explainEnd: (finding: Finding) => Finding;
+}
+
+export const restartsFeature: Provider<NoSettings, unknown, Offers> = {
+  fallbacks: { explainEnd: (finding) => finding },
   start: async ({ state, publish, clock, machine, network }) => {
     const saved = await state(runLogFile);
     const readBoot = (): Boot => ({ id: machine.bootId, atMs: Math.round(clock.now().wallMs - machine.uptimeMs()) });
@@ -25,9 +32,11 @@ export const restartsFeature: Feature = {
     publish(restartsKind, run.restarts);
     return {
       findings: derived(crashLoopFindings),
-      explainEnd: (finding) => {
-        const node = isAbsence(finding) ? network.statuses().find(({ id }) => id === finding.node) : undefined;
-        return withReasonOfReturn(finding, node, network.record(restartsKind, finding.node));
+      offers: {
+        explainEnd: (finding) => {
+          const node = isAbsence(finding) ? network.statuses().find(({ id }) => id === finding.node) : undefined;
+          return withReasonOfReturn(finding, node, network.record(restartsKind, finding.node));
+        },
       },
       onReadings: (_readings, isComplete) => {
         if (!isComplete || run.hasStopped) return;

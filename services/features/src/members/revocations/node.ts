@@ -12,6 +12,7 @@ import { createHash } from 'node:crypto';
 import { inState, listOf, ProblemError, type RevocationsResponse } from '@starling/contract';
 import type { ValidSettingValues } from '@starling/runtime';
 import type { Feature, FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import type { FindingDraft } from '../../core/finder.js';
 import type { ReplicatedEntry } from '../../core/replicated/entries.js';
 import type { EntryRejection } from '../../core/replicated/entry-set.js';
@@ -28,7 +29,8 @@ import { quietIf } from '../../core/quiet.js';
 
 const settings = operatorKeySettings;
 
-type Context = FeatureContext<ValidSettingValues<typeof settings>>;
+type OwnNeeds = Needs<'noteLapse' | 'nodesWithout' | 'isRevoked' | 'setRevoked'>;
+type Context = FeatureContext<ValidSettingValues<typeof settings>> & OwnNeeds;
 
 const rejectionTexts: Partial<Record<EntryRejection, string>> = {
   'signer-not-allowed':
@@ -38,7 +40,7 @@ const rejectionTexts: Partial<Record<EntryRejection, string>> = {
   full: 'the list of revocations is full. Replace the authority, as docs/operate/certificates.md describes',
 };
 
-export const revocationsFeature: Feature<typeof settings> = {
+export const revocationsFeature: Feature<typeof settings, OwnNeeds> = {
   settings,
   async start(context) {
     const { self, log } = context;

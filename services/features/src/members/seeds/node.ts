@@ -8,12 +8,13 @@
  */
 import { ProblemError, type SeedsResponse } from '@starling/contract';
 import type { Feature } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import type { ReplicatedEntry } from '../../core/replicated/entries.js';
 import { replicateOperatorEntry } from '../../core/replicated/operator-entry.js';
 import { operatorKeySettings } from '../../core/replicated/operator-keys.js';
 import { type SeedList, seedListCodec, seedsEntryKey, seedsKind } from '../../core/seed-list.js';
 
-export const seedsFeature: Feature<typeof operatorKeySettings> = {
+export const seedsFeature: Feature<typeof operatorKeySettings, Needs<'noteLapse' | 'nodesWithout' | 'setSeeds'>> = {
   settings: operatorKeySettings,
   async start(context) {
     const { self, log } = context;

@@ -14,6 +14,7 @@ import { compareNames, type TraceResponse } from '@starling/contract';
 import type { EngineEvent, NodeId } from '@starling/gossip';
 import { readBoolean, setting, type ValidSettingValues } from '@starling/runtime';
 import type { Feature, FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { findNode } from '../../core/find-node.js';
 import { prefixOf, traceKind, traceNumbers, type TraceStep } from './record.js';
 import { isReporter, maxReporters, traceIntervalMs } from './sample.js';
@@ -27,7 +28,8 @@ const settings = {
   ),
 } as const;
 
-type Context = FeatureContext<ValidSettingValues<typeof settings>>;
+type OwnNeeds = Needs<'nodesWithout'>;
+type Context = FeatureContext<ValidSettingValues<typeof settings>> & OwnNeeds;
 type MergedBundle = Extract<EngineEvent, { type: 'bundle-merged' }>;
 
 /** A mark waits for the request to pass, and a report for the mark, so that neither delays the measured record. */
@@ -47,7 +49,7 @@ interface Trace {
   readonly arrivals: Map<NodeId, TraceStep>;
 }
 
-export const tracesFeature: Feature<typeof settings> = {
+export const tracesFeature: Feature<typeof settings, OwnNeeds> = {
   settings,
   start: (context) => {
     const tracer = new Tracer(context);

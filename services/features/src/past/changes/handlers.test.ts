@@ -1,6 +1,6 @@
 import type { NodeStatus } from '@starling/contract';
 import { beforeEach, expect, it } from 'vitest';
-import type { FeatureContext } from '../../core/feature.js';
+import { contextOf, unused } from '../../core/context.fixture.js';
 import { changeHandlers } from './handlers.js';
 import { type JournalEntry, journalKind, type JournalRecord, makeChange } from './record.js';
 
@@ -13,7 +13,7 @@ const journalOf = (...changes: JournalEntry[]): JournalRecord => ({
   changes,
 });
 
-const context = {
+const context = contextOf({
   self: { id: 'a' },
   clock: { now: () => ({ wallMs: nowMs, monotonicMs: 0 }) },
   network: {
@@ -22,10 +22,10 @@ const context = {
       Object.entries({ a: 'web-1', b: 'db-1', c: 'old' }).map(
         ([id, name]) => ({ id, name, state: 'alive' }) as NodeStatus,
       ),
-    record: (kind: unknown, node: string) => (kind === journalKind ? journals[node] : undefined),
+    record: <Value>(kind: unknown, node: string) => (kind === journalKind ? journals[node] : undefined) as Value,
   },
-} as unknown as FeatureContext;
-const handlers = changeHandlers(context, (mark) => {
+});
+const handlers = changeHandlers({ ...context, graph: unused }, (mark) => {
   journals['a'] = journalOf(...(journals['a']?.changes ?? []), mark);
   return Promise.resolve();
 });

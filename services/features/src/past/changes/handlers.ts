@@ -1,7 +1,7 @@
 /** HTTP handlers that list the recent changes of machines, and that add a user's note (a mark) such as "deploy 42". */
 import { type ChangesResponse, ProblemError, type RouteHandlers } from '@starling/contract';
 import { readTime } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { currentViewOf, type FinderView } from '../../core/finder.js';
 import { findNode } from '../../core/find-node.js';
 import { type PlacedChange, toListedChange } from './change-types.js';
@@ -13,7 +13,7 @@ import { pastOfService } from './service-past.js';
 const maxListed = 5_000;
 
 export function changeHandlers(
-  { network, self, clock, graph }: Pick<FeatureContext, 'network' | 'self' | 'clock' | 'graph'>,
+  { network, self, clock, graph }: Needs<'network' | 'self' | 'clock' | 'graph'>,
   addMark: (mark: JournalEntry) => Promise<void>,
 ): Pick<RouteHandlers, 'listChanges' | 'getServicePast' | 'addMark'> {
   const list = (from = '24h', node?: string): ChangesResponse => {

@@ -24,6 +24,7 @@ import {
   watchedParts,
 } from '../../platform/machine/settings.js';
 import type { Feature } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { isNeededForWayBack, namedChangesOf } from '../../core/named-changes.js';
 import { addressesOf } from './addresses.js';
 import { ContainerChanges } from './container-changes.js';
@@ -50,7 +51,7 @@ const settings = {
   ),
 } as const;
 
-export const changesFeature: Feature<typeof settings> = {
+export const changesFeature: Feature<typeof settings, Needs<'policy' | 'rule' | 'graph' | 'lastFindings'>> = {
   settings,
   start: async (context) => {
     const { self, network, clock, publish, guard, machine } = context;
@@ -88,7 +89,7 @@ export const changesFeature: Feature<typeof settings> = {
     );
     const isPinned = (change: JournalEntry): boolean =>
       change.transition !== undefined &&
-      isNeededForWayBack(change.subject, change.atMs, namedChangesOf(context.past.findings(), self.id));
+      isNeededForWayBack(change.subject, change.atMs, namedChangesOf(context.lastFindings(), self.id));
     observer.journal.isPinned = isPinned;
     const publisher = new JournalPublisher({
       isPinned,

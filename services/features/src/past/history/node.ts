@@ -11,7 +11,8 @@
  * For example, if db-1 dies at night, a node that joins in the morning can still draw db-1's last hours.
  */
 import { conditionsKind } from '../../core/rules/record.js';
-import type { Feature } from '../../core/feature.js';
+import type { Feature, NoSettings } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { openHistory } from './history.js';
 import { incrementKind } from './increment.js';
 
@@ -23,7 +24,7 @@ export const recentHistoryFile = {
   isOverwritten: true,
 } as const;
 
-export const historyFeature: Feature = {
+export const historyFeature: Feature<NoSettings, Needs<'nodesWithout' | 'storage'>> = {
   start: async ({ self, network, publish, storage, clock, nodesWithout, guard }) => {
     const history = await openHistory({
       files: { whole: storage(historyFile), recent: storage(recentHistoryFile) },

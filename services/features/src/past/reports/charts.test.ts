@@ -1,15 +1,15 @@
 import type { CheckResult } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
-import type { FeatureContext } from '../../core/feature.js';
-import { readCharts } from './charts.js';
+import { contextOf, unused } from '../../core/context.fixture.js';
+import { type ChartSources, readCharts } from './charts.js';
 import { reportLimits } from './kept.js';
 
 const minuteMs = 60_000;
 const startMs = 600 * minuteMs;
 
 /** Returns a context whose check has a result for each of these minutes, and fails from minute 600 on. */
-function contextWith(from: number, until: number): FeatureContext {
+function contextWith(from: number, until: number): ChartSources {
   const results = Array.from({ length: until - from }, (_, i): CheckResult => {
     return {
       time: new Date((from + i) * minuteMs).toISOString(),
@@ -17,7 +17,7 @@ function contextWith(from: number, until: number): FeatureContext {
       durationSeconds: null,
     };
   });
-  return { past: { checkResults: () => Promise.resolve(results) } } as unknown as FeatureContext;
+  return { ...contextOf(), checkResults: () => results, siteTimeline: unused, history: unused };
 }
 
 it('the chart of a long incident keeps its start after the results are gone, and has a gap where nobody probed', async () => {

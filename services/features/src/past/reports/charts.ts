@@ -10,12 +10,18 @@ import {
   type MetricInfo,
   printable,
   type ReportChart,
+  type SiteSpan,
 } from '@starling/contract';
 import { parseSubject } from '../../core/causes/subject.js';
-import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { kindOf } from '../../core/finding-kinds.js';
 import { ruleSeriesOf } from '../../core/selected-series.js';
 import { type Onset, reportLimits } from './kept.js';
+
+export interface ChartSources extends Needs<'network' | 'history'> {
+  readonly checkResults: (name: string) => readonly CheckResult[];
+  readonly siteTimeline: (name: string) => readonly SiteSpan[];
+}
 
 const leadMs = 15 * 60_000;
 /** A chart ends this long after its incident. */
@@ -45,15 +51,16 @@ export interface ChartSubjects {
 }
 
 export async function readCharts(
-  { past, network }: Pick<FeatureContext, 'past' | 'network'>,
+  { network, history, checkResults, siteTimeline }: ChartSources,
   { cause, check, requests, onset, startMs, untilMs }: ChartSubjects,
   earlier: readonly ReportChart[],
 ): Promise<ReportChart[]> {
   const grid = gridOf(startMs - leadMs, untilMs);
   const frame = { start: new Date(grid.fromMs).toISOString(), stepSeconds: grid.stepMs / 1_000 };
-  const charts: ReportChart[] = requests === undefined ? [] : [{ ...frame, ...requestChartOf(requests, past, grid) }];
+  const charts: ReportChart[] =
+    requests === undefined ? [] : [{ ...frame, ...requestChartOf(requests, siteTimeline, grid) }];
   if (check !== undefined) {
-    const results = await past.checkResults(check);
+    const results = checkResults(check);
     const ofCheck = { ...frame, subject: printable(check) };
     const failing = stepValuesOf(results, grid, untilMs, ({ failingShare }) => failingShare);
     const duration = stepValuesOf(results, grid, untilMs, ({ durationSeconds }) => durationSeconds);
@@ -67,7 +74,7 @@ export async function readCharts(
   for (const metric of metricsOf(cause, definitions)) {
     const info = definitions[metric];
     if (info === undefined) continue;
-    const [series] = await past.history(grid, { node, metric });
+    const [series] = await history(grid, { node, metric });
     charts.push({
       ...frame,
       metric,
@@ -116,11 +123,11 @@ function withOnset(chart: ReportChart, onset: Onset | undefined): ReportChart {
 
 function requestChartOf(
   finding: Finding,
-  past: FeatureContext['past'],
+  siteTimeline: ChartSources['siteTimeline'],
   grid: Grid,
 ): Omit<ReportChart, 'start' | 'stepSeconds'> {
   const isSlow = finding.cause === 'requests-slow';
-  const periods = (past.siteTimeline?.(parseSubject(finding.about ?? '').name) ?? []).map((span) => ({
+  const periods = siteTimeline(parseSubject(finding.about ?? '').name).map((span) => ({
     fromMs: Date.parse(span.start),
     untilMs: Date.parse(span.end),
     value: isSlow ? span.slowRequestsRatio : span.failedRequestsRatio,

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import type { FeatureContext } from '../../core/feature.js';
+import { contextOf, unused } from '../../core/context.fixture.js';
+import type { LoggedIncident } from '../../core/incidents/incident.js';
 import { completeFinding } from '../../core/finder.js';
 import { Graph } from '../../core/causes/graph.js';
 import { EvidenceCollector } from './collector.js';
@@ -7,21 +8,19 @@ import { EvidenceCollector } from './collector.js';
 function collectorOf(count: number, outcome: 'open' | 'resolved') {
   const startMs = 1_800_000_000_000;
   const now = { wallMs: startMs, monotonicMs: 0 };
-  const logged = Array.from({ length: count }, (_, i) => {
+  const logged = Array.from({ length: count }, (_, i): LoggedIncident => {
     const draft = { subject: 'a', id: `queue:${i}`, cause: 'queue', severity: 'warning', text: 'is long' } as const;
     const finding = completeFinding(draft, { nameOf: String });
     return { id: draft.id, outcome, source: 'observed', startMs, lastMs: startMs, finding, steps: [] };
   });
   const context = {
-    clock: { now: () => now },
-    past: { logged: () => logged, graph: () => new Graph({ nodes: [] }, []), history: async () => [] },
-    network: {
-      asOf: () => ({ node: 'a', name: 'a', time: new Date(now.wallMs).toISOString() }),
-      statuses: () => [],
-      record: () => undefined,
-      metrics: () => ({}),
-    },
-  } as unknown as FeatureContext;
+    ...contextOf({ self: { id: 'a' }, clock: { now: () => now } }),
+    loggedIncidents: () => logged,
+    lastGraph: () => new Graph({ nodes: [] }, []),
+    history: async () => [],
+    checkResults: unused,
+    siteTimeline: unused,
+  };
   const readIds: string[] = [];
   const collector = new EvidenceCollector(
     context,

@@ -4,12 +4,12 @@ import { blindSpotsKind, scanBlindSpots } from '../../core/blind-spots.js';
 import { parseSubject } from '../../core/causes/subject.js';
 import type { Graph } from '../../core/causes/graph.js';
 import { endOf } from '../../core/incidents/incident.js';
-import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { currentViewOf, type FinderView } from '../../core/finder.js';
 import { kindOf } from '../../core/finding-kinds.js';
 import type { State } from '../../core/state.js';
 import { chainOf } from './chain.js';
-import { readCharts, trailMs } from './charts.js';
+import { type ChartSources, readCharts, trailMs } from './charts.js';
 import { type IncidentEntries, incidentsIn, periodOf } from './entries.js';
 import { eventOfChange, isSameChange } from './events.js';
 import { mainHarmOf } from './headline.js';
@@ -46,8 +46,10 @@ export interface EvidenceSources {
   readonly messagesOf: (finding: Finding) => readonly KeptMessage[];
 }
 
+export type CollectorContext = ChartSources & Needs<'clock' | 'loggedIncidents' | 'lastGraph'>;
+
 export class EvidenceCollector {
-  readonly #context: FeatureContext;
+  readonly #context: CollectorContext;
   readonly #sources: EvidenceSources;
   readonly #state: State<{ readonly incidents: readonly KeptEvidence[] }>;
   readonly #byId: Map<string, KeptEvidence>;
@@ -62,7 +64,7 @@ export class EvidenceCollector {
   #maySaveAtMs = 0;
 
   constructor(
-    context: FeatureContext,
+    context: CollectorContext,
     sources: EvidenceSources,
     state: State<{ readonly incidents: readonly KeptEvidence[] }>,
   ) {
@@ -84,7 +86,7 @@ export class EvidenceCollector {
     const { monotonicMs, wallMs: nowMs } = this.#context.clock.now();
     if (monotonicMs < this.#nextRoundAtMs) return;
     this.#nextRoundAtMs = monotonicMs + roundMs;
-    const logged = this.#context.past.logged();
+    const logged = this.#context.loggedIncidents();
     const recent = logged.filter((entry) => endOf(entry) + settlingMs >= nowMs);
     const ids = new Set(recent.map(({ id, finding }) => finding.incident ?? id));
     const members = ids.size === 0 ? [] : logged.filter(({ id, finding }) => ids.has(finding.incident ?? id));
@@ -178,7 +180,7 @@ export class EvidenceCollector {
     const nowMs = this.#nowMs;
     this.#reads.set(cause.id, { atMs: nowMs, stage: this.#stageOf(incident) });
     const view = currentViewOf(this.#context.network);
-    const graph = this.#context.past.graph();
+    const graph = this.#context.lastGraph();
     const known = this.#byId.get(cause.id);
     const found = chainOf(incident, graph, view.nameOf);
     // The graph loses edges while a fault lasts, and after a restart.

@@ -14,7 +14,9 @@
  */
 import { parseIncidentId, ProblemError } from '@starling/contract';
 import { findIncident, type LoggedIncident } from '../../core/incidents/incident.js';
-import type { Feature, FeatureContext } from '../../core/feature.js';
+import type { Feature, FeatureContext, NoSettings } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
+import type { ChartSources } from './charts.js';
 import { finderViewOf } from '../../core/finder.js';
 import { EvidenceCollector, type EvidenceSources } from './collector.js';
 import { type IncidentEntries, incidentsIn } from './entries.js';
@@ -24,12 +26,19 @@ import { noteIdOf } from './note-ids.js';
 import { openNotes } from './notes.js';
 import { answerOf } from './report.js';
 
-export const reportsFeatureWith = (
-  changesOf: EvidenceSources['changesOf'],
-  watchMessages: (context: FeatureContext) => EvidenceSources['messagesOf'],
-): Feature => ({
+interface OwnNeeds
+  extends
+    Needs<'noteLapse' | 'findings' | 'lastGraph' | 'loggedIncidents' | 'history' | 'isRevoked'>,
+    Pick<ChartSources, 'checkResults' | 'siteTimeline'>,
+    Pick<EvidenceSources, 'changesOf'> {
+  /** Returns the incident log, merged with the incidents in the signed histories of all nodes. This is costly. */
+  readonly allIncidents: () => Promise<readonly LoggedIncident[]>;
+  readonly watchMessages: (context: FeatureContext) => EvidenceSources['messagesOf'];
+}
+
+export const reportsFeature: Feature<NoSettings, OwnNeeds> = {
   start: async (context) => {
-    const { self, network, log } = context;
+    const { self, network, log, changesOf, watchMessages } = context;
     const sources = { changesOf, messagesOf: watchMessages(context) };
     const collector = new EvidenceCollector(context, sources, await context.state(evidenceFile));
     const notes = await openNotes(context);
@@ -73,7 +82,7 @@ export const reportsFeatureWith = (
       },
     };
   },
-});
+};
 
 function withId(note: ShownNote): ShownNote {
   return { ...note, noteId: noteIdOf(note) };
@@ -87,15 +96,15 @@ function withSignerNames({ network }: FeatureContext, notes: readonly Note[]): S
 
 /** Finds an incident by its id, or by the id of one of its entries on any node. @throws ProblemError */
 async function lookUp(
-  { past, clock, self, findings }: FeatureContext,
+  { clock, self, findings, loggedIncidents, allIncidents }: FeatureContext & OwnNeeds,
   id: string,
 ): Promise<{ incident: IncidentEntries; others: IncidentEntries[]; entries: readonly LoggedIncident[] }> {
   // Asking for the findings brings the log up to date.
   findings();
-  const logged = past.logged();
+  const logged = loggedIncidents();
   // Reading the histories of all nodes is costly, and only needed for an incident that this node did not see.
   const isLogged = findIncident(logged, id) !== undefined || logged.some(({ finding }) => finding.incident === id);
-  const entries = isLogged ? logged : await past.incidents();
+  const entries = isLogged ? logged : await allIncidents();
   const incidents = incidentsIn(entries, clock.now().wallMs);
   const entryId = findIncident(entries, id)?.id;
   const incident =

@@ -5,6 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { printable, ProblemError } from '@starling/contract';
 import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import type { ReplicatedEntry } from '../../core/replicated/entries.js';
 import { majorityClockOf, replicateMemberEntries } from '../../core/replicated/member-entries.js';
 import { fittingNotes, type Note, notesFile } from './kept.js';
@@ -20,7 +21,7 @@ export interface Notes {
   add(draft: Omit<Note, 'atMs'>): Promise<Note>;
 }
 
-export async function openNotes(ownContext: FeatureContext): Promise<Notes> {
+export async function openNotes(ownContext: FeatureContext & Needs<'isRevoked' | 'noteLapse'>): Promise<Notes> {
   const context = { ...ownContext, clock: majorityClockOf(ownContext.clock) };
   const { self, clock } = context;
   const state = await context.state(notesFile);

@@ -1,6 +1,6 @@
 /** Sends a question to machines through the gossip engine, and collects the payloads of their answers. */
 import { type EngineEvent, equalBytes, type NodeId } from '@starling/gossip';
-import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { withDeadline } from '../../platform/scheduler.js';
 import type { OwnAnswers } from './own-answers.js';
 import { encodeQuestion, encodeRefusal, type SeriesQuestion } from './payloads.js';
@@ -9,7 +9,7 @@ import { ReaderTurns } from './reader-turns.js';
 /** The payload of each machine that has answered in time. */
 export type Payloads = Map<NodeId, Uint8Array>;
 
-export interface AskerOptions extends Pick<FeatureContext, 'clock' | 'questions' | 'scheduler'> {
+export interface AskerOptions extends Needs<'clock' | 'questions' | 'scheduler'> {
   readonly self: NodeId;
   readonly ownAnswers: Pick<OwnAnswers, 'answer'>;
 }

@@ -28,10 +28,8 @@ async function network(machines: Record<string, (minute: number) => readonly Ser
   const nodes = Object.keys(machines).map(
     (name) => ({ id: name, name, state: name === 'gone' ? 'failed' : 'alive' }) as NodeStatus,
   );
-  const past = {
-    history: async (_range: unknown, { node }: { node: string }) =>
-      node === 'gone' ? [{ node, name: node, metric: 'memory{service="db"}', means: [1_000], maxima: [1_000] }] : [],
-  };
+  const history = async (_range: unknown, { node }: { node: string }) =>
+    node === 'gone' ? [{ node, name: node, metric: 'memory{service="db"}', means: [1_000], maxima: [1_000] }] : [];
   const view = { asOf: () => ({ node: 'a', name: 'a', time: '' }), statuses: () => nodes, metrics: () => ({}) };
   const answerers = new Map<string, OwnAnswers>();
   for (const [self, read] of Object.entries(machines)) {
@@ -41,13 +39,13 @@ async function network(machines: Record<string, (minute: number) => readonly Ser
     if (self !== 'mute')
       answerers.set(
         self,
-        new OwnAnswers({ self, store: machine.store, hidesNames, past, network: view, clock, scheduler }),
+        new OwnAnswers({ self, store: machine.store, hidesNames, history, network: view, clock, scheduler }),
       );
   }
   const { getSeries, listSeries } = seriesHandlers({
     self: 'a',
     clock,
-    past,
+    history,
     network: view,
     nodesWithout: () => ['earlier'],
     removedMachines: () => ('successor' in machines ? [{ name: 'old', untilMs: startMs + 20 * minuteMs }] : []),
@@ -190,7 +188,7 @@ it('a burst of questions from a member takes one turn of the event loop for each
     self: 'a',
     store,
     hidesNames: false,
-    past: { history: async () => [] },
+    history: async () => [],
     network: { metrics: () => ({}) },
     clock: { now: () => ({ wallMs: nowMs, monotonicMs: 0 }) },
     scheduler: { after: (delayMs, work) => scheduler.after(delayMs, () => timers.push(work)) },

@@ -9,6 +9,7 @@ import {
 import { limits, type NodeId, protocolCapabilities } from '@starling/gossip';
 import { forEachInSlices } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import type { Asker, AskOptions } from './asker.js';
 import { type Audience, audienceOf } from './audience.js';
 import { incompleteSpansOf, type Lack, lackOfSteps } from './incomplete.js';
@@ -28,7 +29,7 @@ import { type HistorySources, replicatedAnswerOf } from './replicated-series.js'
 import { readListQuery, readValuesQuery, type ValuesQuery } from './request.js';
 import { decodeValue, encodeValue } from './value-code.js';
 
-export interface HandlerOptions extends HistorySources, Pick<FeatureContext, 'nodesWithout'> {
+export interface HandlerOptions extends HistorySources, Needs<'nodesWithout'> {
   readonly self: NodeId;
   readonly network: Pick<FeatureContext['network'], 'asOf' | 'statuses' | 'metrics'>;
   readonly asker: Pick<Asker, 'ask'>;

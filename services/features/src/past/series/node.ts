@@ -13,7 +13,10 @@ import { formatCount } from '@starling/contract';
 import type { Result } from '@starling/gossip';
 import { setting } from '@starling/runtime';
 import { noteBlindSpot } from '../../core/blind-spots.js';
-import type { Feature, FeatureContext } from '../../core/feature.js';
+import type { FeatureContext, Provider } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
+import { decodePageQuestion } from '../../core/replicated/handover-payloads.js';
+import type { StoredSeries } from '../../core/series.js';
 import { consumerSettings } from '../../platform/machine/settings.js';
 import { Asker } from './asker.js';
 import { seriesHandlers } from './handlers.js';
@@ -40,8 +43,13 @@ const settings = {
   ),
 } as const;
 
-export const seriesFeature: Feature<typeof settings> = {
+export const seriesFeature: Provider<
+  typeof settings,
+  Needs<'handOver' | 'questions' | 'nodesWithout' | 'history' | 'blockStorage' | 'beginLongLoop'>,
+  StoredSeries
+> = {
   settings,
+  fallbacks: { storedSeries: () => [] },
   start: async (context) => {
     const { clock, questions, guard } = context;
     const { seriesLimit, consumers } = context.settings;
@@ -60,10 +68,12 @@ export const seriesFeature: Feature<typeof settings> = {
     const asker = new Asker({ ...context, self, ownAnswers });
     return {
       handlers: seriesHandlers({ ...context, self, asker, removedMachines: () => removed.list }),
-      storedSeries: (metric) =>
-        [...store.series].flatMap(({ entry: { name, attributes, unit } }) =>
-          name === metric ? { name, attributes, unit, type: 'gauge' as const } : [],
-        ),
+      offers: {
+        storedSeries: (metric) =>
+          [...store.series].flatMap(({ entry: { name, attributes, unit } }) =>
+            name === metric ? { name, attributes, unit, type: 'gauge' as const } : [],
+          ),
+      },
       onRecorded: (values, isComplete, gaps) => {
         const { wallMs, monotonicMs } = clock.now();
         // All machines use the time of most nodes, so that a machine with a wrong clock fits into a chart.
@@ -74,6 +84,8 @@ export const seriesFeature: Feature<typeof settings> = {
         removed.onEvent(event, now.wallMs);
         if (event.type !== 'question-received') return asker.onEvent(event);
         const { question, payload } = event;
+        // The handover answers the questions for a copy of a state.
+        if (decodePageQuestion(payload) !== null) return;
         guard(async () => questions.answer(question, await ownAnswers.answer(question.asker, payload)));
       },
       stop: () => store.close(),

@@ -1,7 +1,7 @@
 /** Answers questions from this node's store, one at a time, and within a quota of work for each asker. */
 import { combinationOf } from '@starling/contract';
 import { BoundedMap, limits, type NodeId, TokenBucket } from '@starling/gossip';
-import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import type { Scheduler } from '../../platform/scheduler.js';
 import { lackingStepsOf } from './incomplete.js';
 import { type Labels, matchesFilter } from './label-filter.js';
@@ -20,7 +20,7 @@ import { tiers } from './store/layout.js';
 import { levelOf, type StepRange } from './store/series-file.js';
 import type { SeriesStore, StoredSeries } from './store/series-store.js';
 
-export interface OwnAnswersOptions extends HistorySources, Pick<FeatureContext, 'beginLongLoop'> {
+export interface OwnAnswersOptions extends HistorySources, Needs<'beginLongLoop'> {
   readonly self: NodeId;
   readonly store: SeriesStore;
   readonly scheduler: Pick<Scheduler, 'after'>;

@@ -5,12 +5,12 @@
 import { isTimestamp } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { type Labels, matchesFilter, readFilter, splitMetricId } from './label-filter.js';
 import { LineTotals, lineNameOf } from './lines.js';
 import type { ValuesAnswer, ValuesQuestion } from './payloads.js';
 
-export interface HistorySources {
-  readonly past: Pick<FeatureContext['past'], 'history'>;
+export interface HistorySources extends Needs<'history'> {
   readonly network: Pick<FeatureContext['network'], 'metrics'>;
   readonly clock: FeatureContext['clock'];
 }
@@ -29,12 +29,12 @@ const unitsOfChecks: ReadonlyMap<string, string> = new Map([
 ]);
 
 export async function readReplicated(
-  { past, network, clock }: HistorySources,
+  { history, network, clock }: HistorySources,
   node: NodeId,
   { metric, filter, range, statistic }: ValuesQuestion,
 ): Promise<ReplicatedSeries[]> {
   // Questions use the time of most nodes, and the replicated history uses the clock of this node.
-  const found = await past.history({ ...range, fromMs: range.fromMs + (clock.errorMs?.() ?? 0) }, { node, metric });
+  const found = await history({ ...range, fromMs: range.fromMs + (clock.errorMs?.() ?? 0) }, { node, metric });
   const definitions = found.length === 0 ? {} : network.metrics([node]);
   return found.flatMap(({ metric: id, means, maxima }) => {
     const { name, filter: written } = splitMetricId(id);

@@ -1,5 +1,5 @@
 /**
- * The one interface through which features probe other machines (`context.probes`). system-probes.ts implements the
+ * The one interface through which features probe other machines (the need `probes`). system-probes.ts implements the
  * interface with sockets, and a test replaces it by made-up services.
  */
 import type { DnsQuery, DnsResult } from './dns.js';

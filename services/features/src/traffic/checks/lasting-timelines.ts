@@ -1,5 +1,6 @@
 /** Stores the timelines of sites and hands them on, so that a restarted or new node shows the same last hour as its peers. */
 import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { type StateDeclaration, stored } from '../../core/state.js';
 import type { SiteTimelines, SpansBySite } from './site-timelines.js';
 import { maxSpans, type RequestHarm, type Span } from './timeline.js';
@@ -52,7 +53,10 @@ function toSpan(span: StoredSpan): Span {
 }
 
 /** The timelines change all the time, so they are saved only when the node stops. After a crash, the peers have them. */
-export async function keepTimelines(context: FeatureContext, timelines: SiteTimelines): Promise<void> {
+export async function keepTimelines(
+  context: FeatureContext & Needs<'handOver'>,
+  timelines: SiteTimelines,
+): Promise<void> {
   const current = (): SpansBySite => timelines.allSpans;
   const adopt = (copies: readonly SpansBySite[]): void => timelines.adopt(copies, context.clock.now().wallMs);
   const state = await context.state(timelinesFile);

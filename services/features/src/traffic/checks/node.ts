@@ -20,17 +20,14 @@ import { readOneOf, readPath, setting, type ValidSettingValues } from '@starling
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import type { ProbeResult } from '../../platform/probes/probes.js';
 import { policyStatusKind } from '../../core/policy/record.js';
-import {
-  type Feature,
-  type FeatureContext,
-  FeatureStartError,
-  type Reading,
-  type SettingTable,
-} from '../../core/feature.js';
-import { type CheckInfo, type ChecksResponse, ProblemError, type SiteSpan } from '@starling/contract';
+import { type FeatureContext, FeatureStartError, type Provider, type Reading } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
+import { openEntranceSource, sourceSettings } from '../entrances/node.js';
+import type { SuccessesOf } from '../entrances/dead-ends.js';
+import { type CheckInfo, type CheckResult, type ChecksResponse, ProblemError, type SiteSpan } from '@starling/contract';
 import { currentViewOf, type FinderView } from '../../core/finder.js';
 import { checkSettings } from '../../core/policy/check-settings.js';
-import type { EntranceSource } from '../../records/entrances/declaration.js';
+import type { ExpectedPort } from '../../records/entrances/declaration.js';
 import { entrancesKind, hostScope } from '../../records/entrances/record.js';
 import { logSettings } from '../../platform/foreign-text/settings.js';
 import { withErrorPageGate } from '../../platform/probes/error-page-gate.js';
@@ -80,6 +77,7 @@ export const entranceSettings = {
 } as const;
 
 const settings = {
+  ...sourceSettings,
   ...checkSettings,
   ...probeSettings,
   ...trialSettings,
@@ -99,7 +97,25 @@ const settings = {
   ),
 } as const;
 
-type Context = FeatureContext<ValidSettingValues<typeof settings>>;
+interface OwnNeeds extends Needs<
+  'policy' | 'handOver' | 'findings' | 'graph' | 'lastFindings' | 'lastGraph' | 'lookForCause' | 'probes' | 'registry'
+> {
+  /** Returns the state of other features' probes, which `/v1/checks` lists beside the policy's checks. */
+  readonly builtInChecks: (view: FinderView) => readonly CheckInfo[];
+  readonly findExpectedPort: (context: FeatureContext, port: number) => ExpectedPort | undefined;
+}
+
+interface Offers {
+  readonly checks: () => readonly CheckInfo[];
+  /** Returns the results of a check from about the last two hours, without evaluating any check. */
+  readonly checkResults: (name: string) => readonly CheckResult[];
+  /** Returns the last hour of a site, by the name of its subject. */
+  readonly siteTimeline: (name: string) => readonly SiteSpan[];
+  /** Takes the successful real requests of this host's sites, without which no dead end is an outage (dead-ends.ts). */
+  readonly provideSuccesses: (successesOf: SuccessesOf) => void;
+}
+
+type Context = FeatureContext<ValidSettingValues<typeof settings>> & OwnNeeds;
 
 const hostFindings = derived((view: FinderView) => [...blockedSiteFindings(view), ...brokenFromStartFindings(view)]);
 
@@ -110,21 +126,12 @@ function noteSwitchedOff(context: Context): void {
   else noteBlindSpot(context, 'sites', 'STARLING_ENTRANCES=off', 'switched-off');
 }
 
-/** The way to this node's entrances, with the settings that it reads. */
-interface EntranceFinder<Table extends SettingTable> {
-  readonly settings: Table;
-  readonly open: (context: FeatureContext<ValidSettingValues<Table>>) => EntranceSource | null;
-}
-
-/** @param builtInChecks returns the state of other features' probes, which `/v1/checks` lists beside the policy's checks */
-export const checksFeatureWith = <Table extends SettingTable>(
-  builtInChecks: (view: FinderView) => readonly CheckInfo[],
-  finder: EntranceFinder<Table>,
-): Feature<typeof settings> => ({
-  settings: { ...finder.settings, ...settings },
+export const checksFeature: Provider<typeof settings, OwnNeeds, Offers> = {
+  settings,
+  fallbacks: { checks: () => [], checkResults: () => [], siteTimeline: () => [], provideSuccesses: () => undefined },
   async start(ownContext) {
     const context = { ...ownContext, probes: withErrorPageGate(ownContext.probes, ownContext.settings.logs) };
-    const { self, network } = context;
+    const { self, network, builtInChecks } = context;
     const secrets = await watchSecrets(context);
     const { entrances: mode, probes: mayProbe, checks: runsChecks } = context.settings;
     const isOn = mode !== 'off' && mayProbe && runsChecks;
@@ -133,9 +140,9 @@ export const checksFeatureWith = <Table extends SettingTable>(
     const saved = isOn ? await context.state(entrancesFile) : undefined;
     const pasts = isOn ? await context.state(pastsFile) : undefined;
     const reachedPorts = isOn ? await context.state(reachedPortsFile) : undefined;
-    // The node hands the settings of all features to each feature.
-    const source = isOn ? finder.open(context as FeatureContext<never>) : null;
+    const source = isOn ? openEntranceSource(context, (port) => context.findExpectedPort(context, port)) : null;
     const authorities = authoritiesOf(context);
+    let successesOf: SuccessesOf | undefined;
     const entrances =
       source === null || saved === undefined || mode === 'off'
         ? undefined
@@ -144,6 +151,7 @@ export const checksFeatureWith = <Table extends SettingTable>(
             source,
             mode,
             saved,
+            successesOf: (site) => successesOf?.(site),
             memory: source.scope === hostScope && pasts ? new HostMemory(pasts, saved.loaded?.list) : undefined,
             probe: (request) => context.probes.probe({ ...request, authorities }),
           });
@@ -216,9 +224,12 @@ export const checksFeatureWith = <Table extends SettingTable>(
         entrances?.onMembersChanged();
       },
       stop: () => source?.stop(),
-      checks: () => listChecks().checks,
-      checkResults: (name) => recent.of(name),
-      siteTimeline: timelineOf,
+      offers: {
+        checks: () => listChecks().checks,
+        checkResults: (name) => recent.of(name),
+        siteTimeline: timelineOf,
+        provideSuccesses: (provided) => void (successesOf = provided),
+      },
       handlers: {
         tryCheck: trialHandler(context, (check) => context.probes.probe({ ...check, authorities })),
         listChecks: () => {
@@ -252,7 +263,7 @@ export const checksFeatureWith = <Table extends SettingTable>(
       },
     };
   },
-});
+};
 
 /** Returns null if this node has no file of secrets. */
 async function watchSecrets(context: Context): Promise<Secrets | null> {

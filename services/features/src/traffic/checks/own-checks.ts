@@ -7,6 +7,7 @@ import { type Finding, type NodeStatus, startMsOf, zoneOf } from '@starling/cont
 import type { Now } from '@starling/gossip';
 import { canonicalIp } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { type FinderView, finderViewOf, type FindingDraft } from '../../core/finder.js';
 import { kindOf } from '../../core/finding-kinds.js';
 import type { PolicyInForce } from '../../core/policy/policy.js';
@@ -47,13 +48,11 @@ import { slotMs } from '../../platform/probes/strip.js';
 import { hasSeveralDomains, isCutOff } from './uplink.js';
 import { findQuality, findVote, type CheckVerdict, roundMsOf, verdictsOf } from './verdicts.js';
 
-export interface OwnChecksOptions extends Pick<
-  FeatureContext,
-  'policy' | 'lookForCause' | 'publish' | 'clock' | 'scheduler'
+export interface OwnChecksOptions extends Needs<
+  'policy' | 'lastFindings' | 'lastGraph' | 'lookForCause' | 'publish' | 'clock' | 'scheduler'
 > {
   readonly self: Pick<FeatureContext['self'], 'id'>;
   readonly network: Pick<FeatureContext['network'], 'asOf' | 'statuses' | 'record'>;
-  readonly past: Pick<FeatureContext['past'], 'findings' | 'graph'>;
   readonly probe: CheckProberOptions['probe'];
   /** Returns the IP addresses of this machine, without the loopback addresses. */
   readonly ownAddresses: () => readonly string[];
@@ -278,17 +277,18 @@ export class OwnChecks {
 
   /** A failing entrance need not wait once a fault below it is being announced, so that the first message names its victim. */
   #confirmEntrances(): void {
-    const { entrances, past, self, clock } = this.#options;
+    const { entrances, lastFindings, lastGraph, self, clock } = this.#options;
     if (entrances === undefined) return;
     const { wallMs } = clock.now();
     let faults: readonly string[] | undefined;
     this.#prober.endAllowedOutages((check) => {
       if (!entrances.owns(check) || !entrances.isListed(check.name)) return false;
-      faults ??= past.findings().flatMap((finding) => (confirmsOutage(finding, wallMs) ? (finding.about ?? []) : []));
+      faults ??= lastFindings().flatMap((finding) => (confirmsOutage(finding, wallMs) ? (finding.about ?? []) : []));
       if (faults.length === 0) return false;
-      const below = past
-        .graph()
-        .reachableFrom([subjectId('check', check.isOnEachNode ? self.id : '', check.name)], maxSubjectsBelow);
+      const below = lastGraph().reachableFrom(
+        [subjectId('check', check.isOnEachNode ? self.id : '', check.name)],
+        maxSubjectsBelow,
+      );
       return faults.some((subject) => below.has(subject));
     });
   }

@@ -202,7 +202,7 @@ describe('a path that worked', () => {
     expect(town.texts()).toEqual([unreachable]);
     await town.run(90);
     expect(town.texts()).toEqual([unreachable]);
-    expect(app.logged).toEqual([{ server: '192.0.2.2:6379', units: ['shop.service'] }]);
+    expect(app.logged).toMatchObject([{ server: '192.0.2.2:6379', units: ['shop.service'] }]);
     Object.assign(app, { sockets: healthy, rates: {} });
     await town.run(1.25);
     expect(town.texts()).toEqual([]);

@@ -3,7 +3,7 @@
  * two records of this node: what the machine uses, and how it serves.
  */
 import type { EngineEvent, NodeId, Now } from '@starling/gossip';
-import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { isLoopback } from '../../platform/machine/connections.js';
 import { orUnknown } from '../../platform/machine/errors.js';
 import type { Probes } from '../../platform/probes/probes.js';
@@ -40,7 +40,7 @@ import { type Dependencies, dependenciesKind, isFailing } from '../../records/us
 import { probeServers } from './refusals.js';
 import { readSilence } from './ss.js';
 
-type Context = Pick<FeatureContext, 'self' | 'machine' | 'network' | 'clock' | 'dial'>;
+type Context = Needs<'self' | 'machine' | 'network' | 'clock' | 'dial'>;
 
 const maxReportedConnections = 64;
 /** Fewer accepted connections in 30 s may be logins and scrapes, which leave no trace in the flows either. */

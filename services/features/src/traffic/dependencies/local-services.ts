@@ -10,7 +10,7 @@ import { ifUnread, scanIntervalMs } from '../../platform/machine/index.js';
 import { publicUnitName } from '../../platform/machine/unit-names.js';
 import { type EdgeLedger, edgeLimits } from './edges.js';
 
-type Context = Pick<FeatureContext, 'self' | 'machine' | 'network' | 'clock' | 'scheduler' | 'publish'>;
+type Context = Pick<FeatureContext, 'self' | 'machine' | 'network' | 'clock' | 'scheduler' | 'publish' | 'blindSpots'>;
 
 const intervalMs = 60_000;
 /** However many findings await their cause, they start at most one scan in this time. */

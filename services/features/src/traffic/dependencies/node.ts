@@ -15,6 +15,7 @@
 import { readOneOf, setting } from '@starling/runtime';
 import { noteBlindSpot } from '../../core/blind-spots.js';
 import type { Feature, FeatureContext, RunningFeature } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { namespaceFilter } from '../../platform/kubernetes/selection.js';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
 import { consumerSettings, publishesNames } from '../../platform/machine/settings.js';
@@ -45,7 +46,7 @@ const settings = {
 
 const saveIntervalMs = 60_000;
 
-export const dependenciesFeature: Feature<typeof settings> = {
+export const dependenciesFeature: Feature<typeof settings, Needs<'lookForCause' | 'probes' | 'dial'>> = {
   settings,
   start: async (context): Promise<RunningFeature> => {
     const { machine, self } = context;
@@ -84,7 +85,7 @@ export const dependenciesFeature: Feature<typeof settings> = {
 };
 
 async function restoreHostEnds(
-  context: FeatureContext<{ readonly probes: boolean }>,
+  context: FeatureContext<{ readonly probes: boolean }> & Needs<'probes' | 'dial'>,
   showsNames: boolean,
 ): Promise<HostEnds> {
   const saved = await context.state(dependenciesFile);

@@ -3,6 +3,7 @@
  * and the cluster's DNS translates an address into its Service, so that no right to the Kubernetes API is needed.
  */
 import type { FeatureContext, RunningFeature } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { currentViewOf } from '../../core/finder.js';
 import { noteBlindSpot } from '../../core/blind-spots.js';
 import {
@@ -26,7 +27,7 @@ const republishMs = 1_000;
 
 /** @param daemonSet the DaemonSet of the nodes, as `namespace/name` */
 export async function learnPodEdges(
-  context: FeatureContext,
+  context: FeatureContext & Needs<'lookForCause' | 'probes'>,
   isSelected: (namespace: string) => boolean,
   daemonSet: string | null,
 ): Promise<Pick<RunningFeature, 'lookForCause'>> {

@@ -7,6 +7,7 @@
  * SRV records of each name have the ports of its EndpointSlice, and a name counts only for these ports.
  */
 import type { FeatureContext } from '../../core/feature.js';
+import type { NodeServices } from '../../core/needs.js';
 import { nameOfServices } from '../../platform/kubernetes/service-sets.js';
 import { isPrivateAddress } from '../../platform/probes/address-guard.js';
 
@@ -40,14 +41,14 @@ interface Answer {
 
 export class ServiceNames {
   readonly #context: Pick<FeatureContext, 'clock'> & {
-    readonly probes: Pick<FeatureContext['probes'], 'namesOf' | 'portsOf'>;
+    readonly probes: Pick<NodeServices['probes'], 'namesOf' | 'portsOf'>;
   };
   readonly #answers = new Map<string, Answer>();
   readonly #unnamedServers = new Set<string>();
   #hasSeenServiceAddress = false;
 
   constructor(
-    context: Pick<FeatureContext, 'clock'> & { readonly probes: Pick<FeatureContext['probes'], 'namesOf' | 'portsOf'> },
+    context: Pick<FeatureContext, 'clock'> & { readonly probes: Pick<NodeServices['probes'], 'namesOf' | 'portsOf'> },
   ) {
     this.#context = context;
   }

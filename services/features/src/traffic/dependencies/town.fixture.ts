@@ -2,12 +2,14 @@
 import { createHash } from 'node:crypto';
 import type { NodeStatus } from '@starling/contract';
 import type { EngineEvent } from '@starling/gossip';
-import type { FeatureContext, RunningFeature } from '../../core/feature.js';
+import { createLog } from '@starling/runtime';
+import type { RunningFeature } from '../../core/feature.js';
+import { contextOf, settingsOf, unused } from '../../core/context.fixture.js';
 import { type FinderView, type FindingDraft, finderViewOf } from '../../core/finder.js';
 import type { RecordKind } from '../../records/record-kind.js';
 import type { ReadOptions } from '../../platform/machine/host.js';
 import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
-import type { ProbeRequest } from '../../platform/probes/probes.js';
+import type { ProbeRequest, ProbeResult } from '../../platform/probes/probes.js';
 import { TaskGroup } from '../../platform/scheduler.js';
 import { servedPortsKind, tagOf } from '../../records/served-ports.js';
 import { MemoryDirectory, VirtualTime } from '../../platform/virtual-time.fixture.js';
@@ -195,33 +197,39 @@ export class Town {
     const directory = new MemoryDirectory(this.time, files);
     const started: NodeProcess = { dependencies, directory, tasks, listeners: [] };
     this.#processes.set(machine, started);
-    const network = {
-      statuses: () => this.#statuses(),
-      record: this.#record,
-      onRecord: (kind: RecordKind, listener: () => void) => started.listeners.push({ kind: kind.number, listener }),
-    };
-    const context = {
-      ...directory.context,
-      scheduler: tasks,
-      settings: { dependencies, consumers: 'true', workloads: 'off', probes: machine.refusingServers !== null },
-      probes: {
-        probe: ({ target }: ProbeRequest) => {
-          const server = `${target.host}:${target.port}`;
-          machine.probed.push(server);
-          return Promise.resolve({
-            outcome: machine.refusingServers?.includes(server) === true ? 'refused' : 'passed',
-          });
+    const context = contextOf(
+      {
+        settings: settingsOf(dependenciesFeature, {
+          dependencies,
+          consumers: 'true',
+          workloads: 'off',
+          probes: machine.refusingServers !== null,
+        }),
+        self: { id: machine.id },
+        machine: machine.host.open(),
+        network: {
+          statuses: () => this.#statuses(),
+          record: this.#record,
+          onRecord: (kind, listener) => started.listeners.push({ kind: kind.number, listener }),
         },
+        publish: publishingTo((kind, value) => this.publish(machine, kind, value)),
+        scheduler: tasks,
+        log: createLog({ level: 'warn', format: 'json' }, { write: (line) => machine.logged.push(JSON.parse(line)) }),
       },
-      dial: (host: string) => machine.dialled.push(host),
-      self: { id: machine.id },
-      machine: machine.host.open(),
-      log: { warn: (fields: unknown) => machine.logged.push(fields) },
-      random: () => 0.5,
-      network,
-      publish: publishingTo((kind, value) => this.publish(machine, kind, value)),
+      directory,
+    );
+    const probe = async ({ target }: ProbeRequest): Promise<ProbeResult> => {
+      const server = `${target.host}:${target.port}`;
+      machine.probed.push(server);
+      const outcome = machine.refusingServers?.includes(server) === true ? 'refused' : 'passed';
+      return { outcome, status: 0, durationMs: 0, certificate: null };
     };
-    machine.running = await dependenciesFeature.start(context as unknown as FeatureContext<never>);
+    machine.running = await dependenciesFeature.start({
+      ...context,
+      probes: { probe, queryDns: unused },
+      dial: (host) => machine.dialled.push(host),
+      lookForCause: unused,
+    });
     return started;
   }
 

@@ -18,9 +18,6 @@ export interface Successes {
 
 export type SuccessesOf = (site: string) => Successes | undefined;
 
-/** The features of one node share its `network`, so that object identifies the node's counters. */
-export const successesByNetwork = new WeakMap<object, SuccessesOf>();
-
 /** A dead end that has become an outage, as a node keeps it across a restart. */
 export interface DeadEndOutage {
   readonly usualStatus: number;

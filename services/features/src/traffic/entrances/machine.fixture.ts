@@ -1,6 +1,9 @@
 /** A machine named web-1 with given files, listening ports and containers, whose entrances a test reads. */
 import type { ExpectedPort } from '../../records/entrances/declaration.js';
 import { MachineEntrances } from './machine.js';
+import { sourceSettings } from './node.js';
+import type { Machine } from '../../platform/machine/machine.js';
+import { contextOf, settingsOf, unused } from '../../core/context.fixture.js';
 
 export interface MachineParts {
   /** A text that begins with `-> ` is a link. Null stands for a file or folder that is closed to the node. */
@@ -17,7 +20,7 @@ export interface MachineParts {
 
 export function openMachineEntrances(parts: MachineParts) {
   const { files = {}, ports = {}, engine, systemd, expected, entrancePaths, addresses = ['192.0.2.1'] } = parts;
-  const clock = { monotonicMs: 0 };
+  const clock = { monotonicMs: 0, wallMs: 0 };
   const below = (folder: string): string[] =>
     Object.keys(files).flatMap((path) =>
       path.startsWith(`${folder}/`) ? (path.slice(folder.length + 1).split('/')[0] ?? []) : [],
@@ -48,14 +51,15 @@ export function openMachineEntrances(parts: MachineParts) {
     interfaces: () => ({ eth0: addresses.map((address) => ({ address, internal: false })) }),
     inventory: () => ({ ports: async () => listeners() }),
   };
-  const context = {
+  const context = contextOf({
     self: { name: 'web-1' },
-    settings: { consumers: 'true', entrancePaths },
-    scheduler: { after: () => undefined, every: () => undefined },
+    settings: settingsOf({ settings: sourceSettings }, { consumers: 'true', entrancePaths: entrancePaths ?? null }),
     clock: { now: () => clock },
-    machine,
-  };
-  const source = new MachineEntrances(context as never, (port) => expected?.get(port));
+    // The made-up engine, systemd and listeners have only the fields that the search for entrances reads.
+    machine: machine as unknown as Machine,
+  });
+  const probes = { probe: unused, queryDns: unused };
+  const source = new MachineEntrances({ ...context, probes }, (port) => expected?.get(port));
   /** Returns each entrance as `name ports`, and then each site that is not watched as `name: reason`. */
   const scan = async (): Promise<string[]> => {
     await source.refresh();

@@ -6,6 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { groupBy } from '@starling/contract';
 import type { ValidSettingValues } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import type {
   ContainerPorts,
   Declaration,
@@ -27,7 +28,7 @@ import { type ServerSites, serverSites, withoutInnerSites } from './servers/serv
 import { type WebServer, webServerNames, WebServers } from './servers/web-servers.js';
 import { placeRequests } from './vantage.js';
 
-type Context = FeatureContext<ValidSettingValues<typeof consumerSettings & typeof choiceSettings>>;
+type Context = FeatureContext<ValidSettingValues<typeof consumerSettings & typeof choiceSettings>> & Needs<'probes'>;
 
 /** A port at which the machine listens, or at which visitors miss a server. */
 interface ServedPort {

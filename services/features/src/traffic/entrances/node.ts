@@ -18,6 +18,7 @@
  */
 import type { ValidSettingValues } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import type { EntranceSource, ExpectedPort } from '../../records/entrances/declaration.js';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
 import { consumerSettings, expectationSettings, watchedParts } from '../../platform/machine/settings.js';
@@ -35,7 +36,7 @@ export const sourceSettings = {
 
 /** Returns the source of this node's entrances, or null if the node can see none. */
 export function openEntranceSource(
-  context: FeatureContext<ValidSettingValues<typeof sourceSettings>>,
+  context: FeatureContext<ValidSettingValues<typeof sourceSettings>> & Needs<'probes'>,
   findExpectedPort: (port: number) => ExpectedPort | undefined,
 ): EntranceSource | null {
   const { daemonSet, workloads, workloadNamespaces, expectations } = context.settings;

@@ -4,7 +4,7 @@ import type { FeatureContext } from '../../core/feature.js';
 import type { Declaration } from '../../records/entrances/declaration.js';
 import { type Entrance, isFailing, type UnwatchedReason, type UnwatchedSite } from '../../records/entrances/record.js';
 import type { Task } from '../../platform/scheduler.js';
-import { type DeadEnds, successesByNetwork } from './dead-ends.js';
+import type { DeadEnds, SuccessesOf } from './dead-ends.js';
 import type { EntrancePast } from './entrance-past.js';
 import type { EntranceRequest, VisitResult } from './entrance-request.js';
 import type { Turn } from './entrance-share.js';
@@ -66,12 +66,12 @@ export function withDeadEnd(
   { declaration, past, deadEnds }: OwnEntrance,
   visit: VisitResult,
   entrances: ReadonlyMap<string, OwnEntrance>,
-  { network, clock }: Pick<FeatureContext, 'network' | 'clock'>,
+  { clock, successesOf }: Pick<FeatureContext, 'clock'> & { readonly successesOf: SuccessesOf },
 ): VisitResult {
   if (visit.status === 0 || declaration.mayChangeStatus === true || past.failureOf(visit) !== null) return visit;
   return deadEnds.judge(visit, past, {
     nowMs: Math.round(clock.now().wallMs),
-    successes: () => successesByNetwork.get(network)?.(declaration.name),
+    successes: () => successesOf(declaration.name),
     hasTlsAt: (port) => [...entrances.values()].some((other) => other.declaration.ports.https === port),
   });
 }

@@ -1,9 +1,34 @@
+import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
 import type { EntranceList } from '../../records/entrances/record.js';
 import type { ProbeRequest } from '../../platform/probes/probes.js';
 import { ingress, service, sitesOf } from './cluster.fixture.js';
 import { OwnEntrances, type OwnEntrancesOptions } from './own-entrances.js';
 import type { SavedEntrances } from './saved-entrances.js';
+import { contextOf, type ContextParts, unused } from '../../core/context.fixture.js';
+import type { EntranceSource } from '../../records/entrances/declaration.js';
+
+function startEntrances(
+  parts: ContextParts<never>,
+  source: Partial<EntranceSource>,
+  options: Partial<OwnEntrancesOptions>,
+): OwnEntrances {
+  return new OwnEntrances({
+    ...contextOf({ self: { id: 'a1', isFirstRun: true }, ...parts }),
+    source: { scope: 'k', sites: unused, refresh: async () => undefined, stop: unused, ...source },
+    mode: 'auto',
+    saved: { loaded: null, track: () => undefined, save: async () => undefined },
+    policy: () => null,
+    successesOf: () => undefined,
+    probe: unused,
+    ...options,
+  });
+}
+
+const network = {
+  record: <Value>({ name }: { name: string }) => (name === 'restarts' ? [] : undefined) as Value,
+  statuses: () => [{ id: 'a1', state: 'alive', labels: {} } as NodeStatus],
+};
 
 it.each([
   ['a new node saves that it is new', true, [true]],
@@ -14,11 +39,10 @@ it.each([
   const saved = {
     loaded: null,
     track: (given: typeof current) => (current = given),
-    save: async () => written.push(current().isNewInstallation),
+    save: async () => void written.push(current().isNewInstallation),
   };
-  const options = { self: { isFirstRun }, source: { scope: '' }, saved };
 
-  expect(new OwnEntrances(options as unknown as OwnEntrancesOptions).checks).toEqual([]);
+  expect(startEntrances({ self: { isFirstRun } }, { scope: '' }, { saved }).checks).toEqual([]);
   expect(written).toEqual(expected);
 });
 
@@ -31,26 +55,21 @@ it.each([
   let status = 200;
   let nowMs = 0;
   let list: EntranceList | undefined;
-  const records = { restarts: [] };
-  const entrances = new OwnEntrances({
-    self: { id: 'a1', isFirstRun: true },
-    source: { scope: 'k', sites: () => sites, refresh: async () => undefined },
-    saved: { loaded: null, track: () => undefined, save: async () => undefined },
-    network: {
-      record: ({ name }: { name: 'restarts' }) => records[name],
-      statuses: () => [{ id: 'a1', state: 'alive', labels: {} }],
-      asOf: () => ({ node: 'a1', time: new Date(nowMs).toISOString() }),
+  const entrances = startEntrances(
+    {
+      network,
+      publish: (_kind, value) => void (list = value as EntranceList),
+      clock: { now: () => ({ monotonicMs: nowMs, wallMs: nowMs }) },
     },
-    policy: () => null,
-    publish: (_kind: unknown, value: EntranceList) => (list = value),
-    clock: { now: () => ({ monotonicMs: nowMs, wallMs: nowMs }) },
-    scheduler: { after: () => ({ cancel: () => undefined }) },
-    // A NetworkPolicy lets only the controller reach the backend.
-    probe: async ({ target }: ProbeRequest) =>
-      target.host === '10.0.0.9'
-        ? { outcome: status === 200 ? 'passed' : 'wrong-status', status, durationMs: 1, certificate: null }
-        : { outcome: 'connect-timeout', status: 0, durationMs: 1, certificate: null },
-  } as unknown as OwnEntrancesOptions);
+    { sites: () => sites },
+    {
+      // A NetworkPolicy lets only the controller reach the backend.
+      probe: async ({ target }: ProbeRequest) =>
+        target.host === '10.0.0.9'
+          ? { outcome: status === 200 ? 'passed' : 'wrong-status', status, durationMs: 1, certificate: null }
+          : { outcome: 'connect-timeout', status: 0, durationMs: 1, certificate: null },
+    },
+  );
   const probe = (): Promise<unknown> => ((nowMs += 60_000), entrances.probe('shop.example'));
   entrances.update();
   for (status of [200, 200, lastStatus]) await probe();
@@ -67,20 +86,13 @@ it.each([
 
 it("a prober that has never seen a site work does not take the router's 404 for the end of its outage", async () => {
   const sites = sitesOf({ services: [service('ingress/traefik', '10.0.0.9', [80])] });
-  const entrances = new OwnEntrances({
-    self: { id: 'a1', isFirstRun: true },
-    source: { scope: 'k', sites: () => sites, refresh: async () => undefined },
-    saved: { loaded: null, track: () => undefined, save: async () => undefined },
-    network: {
-      record: ({ name }: { name: string }) => (name === 'restarts' ? [] : undefined),
-      statuses: () => [{ id: 'a1', state: 'alive', labels: {} }],
+  const entrances = startEntrances(
+    { network },
+    { sites: () => sites },
+    {
+      probe: async () => ({ outcome: 'passed', status: 404, durationMs: 1, certificate: null }),
     },
-    policy: () => null,
-    publish: () => undefined,
-    clock: { now: () => ({ monotonicMs: 0, wallMs: 0 }) },
-    scheduler: { after: () => ({ cancel: () => undefined }) },
-    probe: async () => ({ outcome: 'passed', status: 404, durationMs: 1, certificate: null }),
-  } as unknown as OwnEntrancesOptions);
+  );
   entrances.update();
   expect((await entrances.probe('shop.example')).outcome).toBe('passed');
   const outage = { name: 'shop.example', usual: 'page', state: 'failing' };

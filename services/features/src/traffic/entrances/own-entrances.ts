@@ -7,7 +7,7 @@ import type { NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { SubjectId } from '../../core/causes/subject.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { currentViewOf } from '../../core/finder.js';
 import type { Declaration, DeclaredSites, EntranceSource } from '../../records/entrances/declaration.js';
 import {
@@ -23,7 +23,7 @@ import { restartsKind } from '../../records/restarts-record.js';
 import type { Task } from '../../platform/scheduler.js';
 import type { State } from '../../core/state.js';
 import type { Assignment } from '../checks/assignment.js';
-import { DeadEnds } from './dead-ends.js';
+import { DeadEnds, type SuccessesOf } from './dead-ends.js';
 import { allowedOutageMs, checkOfEntrance, entranceIntervalMs, variantLimits } from './entrance-checks.js';
 import { controllerPathOf } from './entrance-findings.js';
 import {
@@ -57,11 +57,9 @@ import { SecondSigns } from './second-signs.js';
 import { SiteLosses } from './site-losses.js';
 import { droppedNames, failsWithOthers, turnsOf, variantsOf, withoutSharedCertificate } from './variants.js';
 
-export interface OwnEntrancesOptions extends Pick<
-  FeatureContext,
-  'self' | 'network' | 'policy' | 'publish' | 'clock' | 'scheduler'
-> {
+export interface OwnEntrancesOptions extends Needs<'self' | 'network' | 'policy' | 'publish' | 'clock' | 'scheduler'> {
   readonly source: EntranceSource;
+  readonly successesOf: SuccessesOf;
   readonly mode: 'auto' | 'notify' | 'show';
   readonly saved: State<SavedEntrances>;
   /** Only a host has this memory. */

@@ -14,7 +14,7 @@ import type { ConnectionId, EngineEvent } from '@starling/gossip';
 import type { NodeId } from '@starling/gossip/format';
 import { canonicalIp } from '@starling/runtime';
 import { subjectId } from '../../core/causes/subject.js';
-import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { kindOf } from '../../core/finding-kinds.js';
 import { type State, type StateDeclaration, stored } from '../../core/state.js';
 import { isLoopback } from '../../platform/machine/connections.js';
@@ -56,10 +56,7 @@ interface Target extends SavedPort {
   task?: Task | undefined;
 }
 
-type Surroundings = Pick<
-  FeatureContext,
-  'network' | 'probes' | 'publish' | 'clock' | 'scheduler' | 'findings' | 'graph'
->;
+type Surroundings = Needs<'network' | 'probes' | 'publish' | 'clock' | 'scheduler' | 'findings' | 'graph'>;
 
 const maxPortsOfPeer = 3;
 const retryMs = 5_000;

@@ -4,7 +4,7 @@
  */
 import { hostName, isLoopbackName } from '@starling/contract';
 import { hostScope } from '../../records/entrances/record.js';
-import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { currentViewOf } from '../../core/finder.js';
 import { isSelected } from '../../core/policy/selector.js';
 import type { Declaration } from '../../records/entrances/declaration.js';
@@ -13,7 +13,7 @@ import { innerNameOf } from './inner-probes.js';
 
 /** Returns a test for the entrances whose target, or whose name, a check of the policy has. */
 export function replacementTest(
-  { policy, network, self }: Pick<FeatureContext, 'policy' | 'network' | 'self'>,
+  { policy, network, self }: Needs<'policy' | 'network' | 'self'>,
   scope: string,
 ): (declaration: Declaration) => boolean {
   const checks = policy()?.checks ?? [];

@@ -5,10 +5,11 @@ import { subjectId } from '../../core/causes/subject.js';
 import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
 import { servedPortsKind } from '../../records/served-ports.js';
 import { reportLimits, type ServiceReport, serviceReportsKind } from '../../records/service-reports.js';
-import { Examiner, type ExaminerContext } from './examiner.js';
+import { Examiner } from './examiner.js';
 import { LogJudge, maxLogBytes } from './log-judge.js';
 import { maxSubjects } from './services.js';
 import { publishingTo } from '../../core/record-publisher.fixture.js';
+import { contextOf } from '../../core/context.fixture.js';
 
 /**
  * Starts an examiner below a thousand failed checks. Each check needs a unit of its own on this machine, and each unit needs
@@ -50,20 +51,14 @@ function startBelowThousandChecks() {
       return new Map([['journal', { text: isFailing ? lines.join('').repeat(3) : '', spanMs: untilMs - fromMs }]]);
     },
   }));
-  const context = {
-    self: { id: 'self' },
+  const context = contextOf({
     machine,
     clock: time,
     scheduler: time.scheduler,
-    network: {
-      onRecord: () => undefined,
-      record: (kind: unknown) => (kind === servedPortsKind ? { ports: [] } : undefined),
-    },
+    network: { record: <Value>(kind: unknown) => (kind === servedPortsKind ? { ports: [] } : undefined) as Value },
     publish: publishingTo((_kind, reports) => work.records.push(reports)),
-    findings: () => findings,
-    graph: () => graph,
-  };
-  const examiner = new Examiner(context as unknown as ExaminerContext, logs, true);
+  });
+  const examiner = new Examiner({ ...context, findings: () => findings, graph: () => graph }, logs, true);
   /** Wakes the examiner for each check in each second, and returns the work of that time. */
   return async (seconds: number) => {
     Object.assign(work, { samples: 0, subjects: 0, logReads: 0, logBytes: 0, records: [] });

@@ -3,7 +3,7 @@ import { startMsOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { Graph } from '../../core/causes/graph.js';
 import { parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { kindOf } from '../../core/finding-kinds.js';
 import { podEdgesKind } from '../../records/kubernetes/pod-edges.js';
 import { localServicesKind } from '../../records/local-services.js';
@@ -25,9 +25,8 @@ import { type Examination, isAlarming, reportOnUnit, type UnitSample } from './u
 import { minSamples } from './usual-waits.js';
 import type { SampleContext, UnusualWait } from './waits.js';
 
-export type ExaminerContext = Pick<
-  FeatureContext,
-  'self' | 'machine' | 'network' | 'clock' | 'scheduler' | 'publish' | 'findings' | 'graph'
+export type ExaminerContext = Needs<
+  'self' | 'machine' | 'network' | 'clock' | 'scheduler' | 'publish' | 'blindSpots' | 'findings' | 'graph'
 >;
 
 /** What one look at the machine has shown, before any unit is judged. */

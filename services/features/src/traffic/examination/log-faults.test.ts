@@ -1,7 +1,7 @@
 /** Faults of real programs, with the lines that these programs log. */
 import { describe, expect, it } from 'vitest';
 import type { Graph } from '../../core/causes/graph.js';
-import type { FeatureContext } from '../../core/feature.js';
+import { contextOf } from '../../core/context.fixture.js';
 import { known } from '../../platform/machine/files.js';
 import type { Machine } from '../../platform/machine/machine.js';
 import { LogJudge } from './log-judge.js';
@@ -42,7 +42,7 @@ async function examine({
     namespaces: { ofContainers: () => [{ owner: 'container app', pid: '7' }] },
     read: () => `  |-- ${serverAddress}\n     /32 host LOCAL\n`,
   } as unknown as Machine;
-  const context = { machine, self: { id: 'self' }, network: { record: () => undefined } } as unknown as FeatureContext;
+  const context = contextOf({ machine });
   const baseline = { text: before ?? '', spanMs: before === null ? 0 : 1_200_000, beginsWithService: before === null };
   let text = '';
   const judge = new LogJudge(machine, (unit) => ({

@@ -16,6 +16,7 @@
  * that no check covers.
  */
 import type { Feature, FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { logSettings } from '../../platform/foreign-text/settings.js';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
 import { consumerSettings, publishesNames } from '../../platform/machine/settings.js';
@@ -39,7 +40,7 @@ const settings = {
   ...daemonSetSettings,
 } as const;
 
-export const examinationFeature: Feature<typeof settings> = {
+export const examinationFeature: Feature<typeof settings, Needs<'handOver' | 'findings' | 'graph'>> = {
   settings,
   start: async (context) => {
     const { machine, self } = context;
@@ -79,7 +80,7 @@ function wakeForLateEdges({ network, self }: FeatureContext, examiner: Examiner)
 
 const podSettings = { logs: settings.logs, ...workloadSettings } as const;
 
-export const podExaminationFeature: Feature<typeof podSettings> = {
+export const podExaminationFeature: Feature<typeof podSettings, Needs<'findings' | 'graph'>> = {
   settings: podSettings,
   start: (context) => {
     const { logs, workloads } = context.settings;

@@ -6,6 +6,7 @@ import { type Finding, formatCount, printable, startMsOf } from '@starling/contr
 import type { Graph } from '../../core/causes/graph.js';
 import { type Need, parseSubject, type Subject, type SubjectId, subjectId } from '../../core/causes/subject.js';
 import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { completeFinding, type FinderView, type FindingDraft } from '../../core/finder.js';
 import { noteBlindSpot, noteRead } from '../../core/blind-spots.js';
 import { reportedClusters } from '../../records/kubernetes/workloads-record.js';
@@ -22,7 +23,7 @@ const accessIntervalMs = 60_000;
 const examinationMs = 5 * 60_000;
 
 /** Returns a function that examines the workloads below the symptoms at once. */
-export function examinePods(context: FeatureContext): () => void {
+export function examinePods(context: FeatureContext & Needs<'findings' | 'graph'>): () => void {
   const { machine, clock, scheduler } = context;
   const logs = new LogJudge(machine, (workload) => new PodLog(machine, workload));
   let examined = new Set<string>();

@@ -26,7 +26,7 @@ import { UnixWaits } from './unix-waits.js';
 import { minSamples } from './usual-waits.js';
 import { type SampleContext, type UnusualWait, WaitJudge } from './waits.js';
 
-type Context = Pick<FeatureContext, 'self' | 'machine' | 'network' | 'publish'>;
+type Context = Pick<FeatureContext, 'self' | 'machine' | 'network' | 'blindSpots'>;
 
 /** What the latest sample says about one service, besides its waits. */
 export interface Sight {

@@ -1,5 +1,6 @@
 /** Lets the usual waits of a workload follow its pods, so that a hang is explained also just after a pod has moved. */
 import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { openUsualValues, type UsualValue } from '../../core/replicated/usual-values.js';
 import { type StateDeclaration, stored } from '../../core/state.js';
 import { workloadUnitOf } from '../../platform/machine/unit-names.js';
@@ -26,7 +27,10 @@ export const workloadWaitsFile: StateDeclaration<readonly UsualValue<readonly Po
   ),
 };
 
-export async function openWorkloadWaits(context: FeatureContext, scope: string): Promise<InheritedEdgesOf> {
+export async function openWorkloadWaits(
+  context: FeatureContext & Needs<'handOver'>,
+  scope: string,
+): Promise<InheritedEdgesOf> {
   const usualOf = await openUsualValues(context, scope, {
     file: workloadWaitsFile,
     kind: usualWaitsKind,

@@ -17,6 +17,7 @@ import { hostScope } from '../../records/entrances/record.js';
 import { noteBlindSpot } from '../../core/blind-spots.js';
 import { subjectId } from '../../core/causes/subject.js';
 import type { Feature, FeatureContext, RunningFeature } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { currentViewOf, type FinderView } from '../../core/finder.js';
 import { checkSettings } from '../../core/policy/check-settings.js';
 import type { State } from '../../core/state.js';
@@ -36,7 +37,7 @@ import {
   requestCountsKind,
 } from '../../records/request-counts.js';
 import { entranceSettings } from '../checks/node.js';
-import { successesByNetwork } from '../entrances/dead-ends.js';
+import type { SuccessesOf } from '../entrances/dead-ends.js';
 import { KnownSites } from './attribution.js';
 import { stepMs } from './counts.js';
 import { requestFindings, requestGraph } from './findings.js';
@@ -83,7 +84,10 @@ const settings = {
   ),
 } as const;
 
-type Context = FeatureContext<ValidSettingValues<typeof settings>>;
+type OwnNeeds = Needs<'policy' | 'handOver' | 'lastFindings' | 'isWatched' | 'probes' | 'registry'> & {
+  readonly provideSuccesses: (successesOf: SuccessesOf) => void;
+};
+type Context = FeatureContext<ValidSettingValues<typeof settings>> & OwnNeeds;
 
 /** A host without a router looks for one only in each of so many steps. */
 const searchSteps = 4;
@@ -93,7 +97,7 @@ const troubleMs = 5 * 60_000;
 const uncountedSubject = 'real requests of probed sites';
 const saveIntervalMs = 30 * 60_000;
 
-export const requestsFeature: Feature<typeof settings> = {
+export const requestsFeature: Feature<typeof settings, OwnNeeds> = {
   settings,
   async start(context) {
     const hooks: RunningFeature = {
@@ -113,7 +117,7 @@ export const requestsFeature: Feature<typeof settings> = {
     const usualOf = scope === hostScope ? undefined : await openUsualShares(context, scope);
     // A node of a cluster counts only the requests of its own pods, which says too little about a site.
     if (scope === hostScope)
-      successesByNetwork.set(context.network, (site) => own.counters.successesOf(site, context.clock.now().wallMs));
+      context.provideSuccesses((site) => own.counters.successesOf(site, context.clock.now().wallMs));
     context.scheduler.every(stepMs, () => own.step(usualOf));
     return {
       ...hooks,
@@ -224,8 +228,8 @@ class Counting {
       view,
       scope: this.#scope,
       checks: context.policy()?.checks ?? [],
-      failingChecks: context.past
-        .findings()
+      failingChecks: context
+        .lastFindings()
         .flatMap((finding) =>
           finding.cause === 'check-down' && finding.node === '' ? (factsOf(finding).check ?? []) : [],
         ),

@@ -7,11 +7,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { gapReasonOf, groupBy } from '@starling/contract';
 import { noteBlindSpot, notePartialRead, noteRead } from '../../core/blind-spots.js';
 import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { withDeadline } from '../../platform/scheduler.js';
 import { type CounterLabel, type CountGap, type CountSource, type SourceReading, stepMs } from './counts.js';
 import type { RouterCounts } from './own-counters.js';
 import type { Router } from './router.js';
 import { openSource, type SourcePlan } from './sources.js';
+
+type Context = FeatureContext & Needs<'probes'>;
 
 interface OpenSource {
   readonly plan: SourcePlan;
@@ -44,11 +47,11 @@ const stalled: SourceReading = {
 };
 
 export class RouterReaders {
-  readonly #context: FeatureContext;
+  readonly #context: Context;
   #sources = new Map<string, OpenSource>();
   #subjects: readonly string[] = [];
 
-  constructor(context: FeatureContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

@@ -3,6 +3,7 @@
  * publish, stores it, and hands it on. A router that starts on another machine then cannot learn a fault as usual.
  */
 import type { FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
 import { openUsualValues, type UsualValue } from '../../core/replicated/usual-values.js';
 import { type StateDeclaration, stored } from '../../core/state.js';
 import { type CountedRequests, requestCountsKind } from '../../records/request-counts.js';
@@ -27,7 +28,7 @@ export const usualSharesFile: StateDeclaration<readonly UsualShares[]> = {
   ),
 };
 
-export function openUsualShares(context: FeatureContext, scope: string): Promise<UsualOf> {
+export function openUsualShares(context: FeatureContext & Needs<'handOver'>, scope: string): Promise<UsualOf> {
   return openUsualValues(context, scope, {
     file: usualSharesFile,
     kind: requestCountsKind,

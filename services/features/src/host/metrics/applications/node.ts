@@ -13,6 +13,7 @@ import { signingInput } from '@starling/gossip/format';
 import { readOneOf, setting, type ValidSettingValues } from '@starling/runtime';
 import { noteBlindSpot } from '../../../core/blind-spots.js';
 import type { Feature, FeatureContext } from '../../../core/feature.js';
+import type { Needs } from '../../../core/needs.js';
 import type { OwnPodWatch } from '../../../platform/kubernetes/cluster.js';
 import { namespaceFilter } from '../../../platform/kubernetes/selection.js';
 import { daemonSetSettings, workloadSettings } from '../../../platform/kubernetes/settings.js';
@@ -38,12 +39,13 @@ const settings = {
   ),
 } as const;
 
-type Context = FeatureContext<ValidSettingValues<typeof settings>>;
+type OwnNeeds = Needs<'probes'>;
+type Context = FeatureContext<ValidSettingValues<typeof settings>> & OwnNeeds;
 
 /** A node lists twelve blind spots, and the applications must leave room for the other features. */
 const maxListedGaps = 4;
 
-export const appMetricsFeature: Feature<typeof settings> = {
+export const appMetricsFeature: Feature<typeof settings, OwnNeeds> = {
   settings,
   start: (context) => {
     const { machine, scheduler, probes, clock } = context;

@@ -2,7 +2,8 @@ import { expect, it, vi } from 'vitest';
 import { gaugeNamed } from '../history.fixture.js';
 import { dayMs, hourMs, VirtualMachine } from './long-history.fixture.js';
 import { longHistoryFeature } from './node.js';
-import { longKinds, type LongRecap, type LongSpan, longSpans } from '../../../records/history/long-recap.js';
+import { longKinds, type LongRecap, longSpans } from '../../../records/history/long-recap.js';
+import { contextOf } from '../../../core/context.fixture.js';
 
 const metric = 'system.cpu.utilization';
 const startMs = Date.UTC(2026, 0, 1);
@@ -18,24 +19,17 @@ async function startAgainAfter(firstRunMs: number) {
   const firstRun = await machine.start();
   machine.run(firstRunMs, hourMs, () => [{ metric: gaugeNamed(metric), value: 0.5 }]);
   await firstRun.save();
-  let ownRecap: ((span: LongSpan) => LongRecap) | undefined;
+  const recap = { endMs: 0, stepMs: 1, series: [], incidents: [], lag: 0 };
   const network = {
     nodeCount: () => 2,
-    predecessor: vi.fn(() => ({ nodeId: 'ab'.repeat(32) })),
-    record: (kind: unknown) => (kind === longKinds.month ? monthOfPredecessor : undefined),
-    provideOwnLongHistory: (read: typeof ownRecap) => (ownRecap = read),
+    predecessor: vi.fn(() => ({ nodeId: 'ab'.repeat(32), recap })),
+    record: <Value>(kind: unknown) => (kind === longKinds.month ? monthOfPredecessor : undefined) as Value,
   };
-  const context = {
-    self: { id: 'cd'.repeat(32) },
-    network,
-    publish: () => undefined,
-    storage: () => machine.file,
-    clock: { now: () => ({ monotonicMs: 0, wallMs: machine.wallMs }) },
-    policy: () => null,
-  };
-  const running = await longHistoryFeature.start?.(context as never);
-  running?.onRecorded?.([], false);
-  return { search: network.predecessor, oldestMean: ownRecap?.('month').series[0]?.means[0] };
+  const clock = { now: () => ({ monotonicMs: 0, wallMs: machine.wallMs }) };
+  const context = contextOf({ self: { id: 'cd'.repeat(32) }, network, clock });
+  const running = await longHistoryFeature.start({ ...context, storage: () => machine.file, policy: () => null });
+  running.onRecorded?.([], false);
+  return { search: network.predecessor, oldestMean: running.offers.ownLongHistory('month').series[0]?.means[0] };
 }
 
 it.each([0, dayMs])('a node continues the month of its predecessor after a first run of %i ms', async (firstRunMs) => {

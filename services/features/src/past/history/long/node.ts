@@ -9,14 +9,21 @@
  *     starling history db-1 --since 1y --csv
  */
 import { limits, type NodeId } from '@starling/gossip';
-import type { Feature } from '../../../core/feature.js';
+import type { NoSettings, Provider } from '../../../core/feature.js';
+import type { Needs } from '../../../core/needs.js';
+import type { ListOffers } from '../../../core/feature-list.js';
 import { sitesSource } from '../../../core/series.js';
 import { LongHistory, longHistoryFile } from './long-history.js';
-import { longKinds, type LongSpan } from '../../../records/history/long-recap.js';
+import { longKinds, type LongSpan, longSpans } from '../../../records/history/long-recap.js';
 
 const noCustomMetrics: readonly string[] = [];
 
-export const longHistoryFeature: Feature = {
+export const longHistoryFeature: Provider<
+  NoSettings,
+  Needs<'policy' | 'storage'>,
+  Required<Pick<ListOffers, 'ownLongHistory'>>
+> = {
+  fallbacks: { ownLongHistory: (span) => ({ endMs: 0, stepMs: longSpans[span].stepMs, series: [] }) },
   start: async (context) => {
     const { self, network, publish, storage, clock } = context;
     const history = await LongHistory.open({
@@ -26,7 +33,6 @@ export const longHistoryFeature: Feature = {
       publish,
       clock,
     });
-    network.provideOwnLongHistory((span) => history.recap(span));
 
     // This node may be replacing an earlier node with the same name. In that case the earlier node's month-long and
     // year-long history fill the gaps in this node's history. The first run may have reached no peer, so each start
@@ -47,6 +53,7 @@ export const longHistoryFeature: Feature = {
       }
     };
     return {
+      offers: { ownLongHistory: (span) => history.recap(span) },
       onRecorded: (values) => {
         if (awaitedSpans.size > 0) continuePredecessor();
         const selected = values.filter(({ source }) => source !== sitesSource);

@@ -1,0 +1,53 @@
+/** The form of a list of features, such as node-features.ts. The node starts whichever list it is given. */
+import type { CheckInfo } from '@starling/contract';
+import type { LongRecap, LongSpan } from '../records/history/long-recap.js';
+import type { Feature, Provider, SettingTable, Started } from './feature.js';
+import type { NodeServices } from './needs.js';
+
+/** A feature with any settings, needs and offers. */
+export interface ListedFeature {
+  readonly settings?: SettingTable;
+  readonly fallbacks?: object;
+  readonly start: (context: never) => Started<{ readonly offers?: object }>;
+}
+
+type FeatureTable = Readonly<Record<string, ListedFeature>>;
+
+/** Starts a feature with its needs, and resolves to its offers. */
+type Starter<Needed, Offers> = (...needs: unknown extends Needed ? [] : [Needed]) => Promise<Offers>;
+
+export type Starters<Features> = {
+  readonly [Name in keyof Features]: Features[Name] extends Provider<infer _Table, infer Needed, infer Offers>
+    ? Starter<Needed, Offers>
+    : Features[Name] extends Feature<infer _Table, infer Needed>
+      ? Starter<Needed, void>
+      : never;
+};
+
+/** The functions that the node itself takes from single features. */
+export interface ListOffers {
+  /** Returns the state of the network's checks, for `/metrics/network`. */
+  readonly checks?: () => readonly CheckInfo[];
+  /** Returns this machine's history of a month or a year for the API, because a large network does not publish it. */
+  readonly ownLongHistory?: (span: LongSpan) => LongRecap;
+}
+
+/** `Evaluator` is the part of the node that runs the finders, as far as the list uses that part. */
+export interface FeatureList<Evaluator = unknown> {
+  /** The features by name. The node calls their hooks in this order, whatever the order of their starts. */
+  readonly features: FeatureTable;
+  /** Starts each feature once. */
+  readonly connect: (
+    start: Readonly<Record<string, (needs?: object) => Promise<unknown>>>,
+    node: NodeServices,
+    evaluator: Evaluator,
+  ) => Promise<ListOffers>;
+}
+
+/** Lets the compiler check the needs and the order of the starts in `connect`. */
+export function listFeatures<Features extends FeatureTable, Evaluator = unknown>(
+  features: Features,
+  connect: (start: Starters<Features>, node: NodeServices, evaluator: Evaluator) => Promise<ListOffers>,
+): FeatureList<Evaluator> {
+  return { features, connect: (start, node, evaluator) => connect(start as Starters<Features>, node, evaluator) };
+}

@@ -1,0 +1,15 @@
+/** Starts the membership feature of a node without a policy. */
+import { contextOf, type ContextParts, settingsOf, unused } from '../../core/context.fixture.js';
+import type { RunningFeature } from '../../core/feature.js';
+import { membershipFeature } from './node.js';
+
+export async function startMembership(parts: Omit<ContextParts<never>, 'settings'>): Promise<RunningFeature> {
+  return membershipFeature.start({
+    ...contextOf({ ...parts, settings: settingsOf(membershipFeature) }),
+    policy: () => null,
+    lastFindings: () => [],
+    links: { read: unused, requestEcho: unused, probe: unused, isDiscovered: unused, busyMs: unused },
+    retire: unused,
+    retireSelf: unused,
+  });
+}
