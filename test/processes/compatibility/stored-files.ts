@@ -63,11 +63,11 @@ export function unpackedName(name: string): string {
 
 /** Matches the options of a stored file, and the declaration of a replicated kind, which has a file of its name. */
 const declaration =
-  /\bname: '(?<file>[\w.-]+)',\s+maxBytes\b[^\n]*?,\s+content:|\breplicatedKind\(\{\s+name: '(?<kind>[\w-]+)'/g;
+  /\bname: '(?<file>[\w.-]+)',\s+maxBytes\b[^\n]*?,\s+content:|\b(?:replicatedKind\(|EntryKind = )\{\s+name: '(?<kind>[\w-]+)'/g;
 
 /** Returns the files of the data directory that the sources declare, including files that only some nodes write. */
 export function declaredDataFiles(): string[] {
-  const sources = ['features', 'network', 'node']
+  const sources = ['features', 'gossip', 'network', 'node']
     .map((service) => join(root, 'services', service, 'src'))
     .flatMap((folder) => filesIn(folder).map((name) => join(folder, name)))
     .filter((path) => !/\.(?:test|fixture)\.ts$/.test(path));
