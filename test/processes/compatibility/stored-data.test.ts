@@ -1,6 +1,7 @@
 /**
  * Today's programs open the files in `fixtures`, which needs no git history. The programs of the version that names a folder
  * wrote its files. The fixture of a release is never written again, and its keys belong to no network.
+ * The gate opens the files of the oldest and the last release, and `--all` opens the files of every release.
  */
 import { chmodSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -47,7 +48,7 @@ interface OpenedFixture {
   readonly site: Site;
 }
 
-const versions = releasesWith('web-1');
+const versions = releasesWith('web-1').filter(isRunning);
 const openedFixtures = new Map<Release, OpenedFixture>();
 const startedNodes = new Map<Release, RunningNode>();
 
@@ -254,7 +255,6 @@ describe.each(versions)("the files that %s wrote, once today's node runs,", (ver
     ).toEqual([]);
   });
 
-  if (!isRunning(version)) return;
   const reason = skipReason(version);
   // This test fails when today's programs write a file in a format that the release cannot read.
   it.skipIf(reason !== '')(`still open in ${version} after today's programs have changed them${reason}`, async () => {
