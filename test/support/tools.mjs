@@ -1,6 +1,6 @@
 /**
  * The programs that tests need, and where they come from. Each stage in test/stages.mjs names its programs, and `npm test`
- * installs the missing programs by running this file. To install some programs by name: `node test/support/tools.mjs nginx helm`.
+ * installs the missing programs by running this file. To install some programs by name: `node test/support/tools.mjs nginx helm4`.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findBrowser } from '../processes/ui/browser-path.mjs';
+import { findHelm } from './helm.mjs';
 import { isInstalled, toolCache } from './installed.mjs';
 
 /**
@@ -16,6 +17,7 @@ import { isInstalled, toolCache } from './installed.mjs';
  * @property {string} [unpack] The Debian package of a server. It is only unpacked, because apt would start it as a service.
  * @property {boolean} [hasLibraries] True if the packages on which the unpacked package depends must be installed.
  * @property {string} [conda] The package and version from conda-forge, for a program that Debian lacks.
+ * @property {string} [program] The name of the program in the conda-forge package, if the table has another name for it.
  * @property {string} [linkedProgram] The name of the program in the conda-forge package, if it needs shared libraries.
  */
 
@@ -31,18 +33,21 @@ const tools = {
   caddy: { conda: 'caddy=2.11.2' },
   chromium: { apt: 'chromium' },
   curl: { apt: 'curl' },
+  'docker-buildx': { conda: 'docker-buildx=0.34.1' },
   'docker-compose': { conda: 'docker-compose=5.5.1' },
   dockerd: { unpack: 'docker.io', hasLibraries: true },
   dnsmasq: { unpack: 'dnsmasq-base' },
   faketime: { apt: 'faketime' },
   haproxy: { unpack: 'haproxy', hasLibraries: true },
-  helm: { conda: 'kubernetes-helm=3.19.0' },
+  helm3: { conda: 'kubernetes-helm=3.19.0', program: 'helm' },
+  helm4: { conda: 'kubernetes-helm=4.2.0', program: 'helm' },
   ip: { apt: 'iproute2' },
   'mkfs.ext4': { apt: 'e2fsprogs' },
   'mkfs.xfs': { apt: 'xfsprogs' },
   nft: { apt: 'nftables' },
   nginx: { unpack: 'nginx' },
   'node-24': { conda: 'nodejs=24.16.0', linkedProgram: 'node' },
+  ntfy: { conda: 'ntfy=2.21.0' },
   promtool: { unpack: 'prometheus' },
   ps: { apt: 'procps' },
   'redis-server': { unpack: 'redis-server', hasLibraries: true },
@@ -67,7 +72,9 @@ export function describeMissingTool(name) {
 
 /** @param {string} name */
 function isMissing(name) {
-  return name === 'chromium' ? findBrowser() === undefined : !isInstalled(name);
+  if (name === 'chromium') return findBrowser() === undefined;
+  if (name === 'helm3' || name === 'helm4') return findHelm(name === 'helm3' ? 3 : 4) === undefined;
+  return !isInstalled(name);
 }
 
 /**
@@ -117,7 +124,7 @@ function fetchFromCondaForge(name, specification) {
   const manager = ['micromamba', 'mamba', 'conda'].find(isInstalled);
   if (manager === undefined) return;
   mkdirSync(toolCache, { recursive: true });
-  const { linkedProgram } = tools[name];
+  const { program = name, linkedProgram } = tools[name];
   const folder = mkdtempSync(join(toolCache, `${name}-`));
   const prefix = join(folder, 'environment');
   const options = ['--quiet', '--yes', '--override-channels', '--channel=conda-forge', `--prefix=${prefix}`];
@@ -125,7 +132,7 @@ function fetchFromCondaForge(name, specification) {
   const isFetched = run(`Fetching ${name}`, manager, ['create', ...options, specification]);
   if (isFetched && linkedProgram !== undefined)
     return symlinkSync(join(prefix, 'bin', linkedProgram), join(toolCache, name));
-  if (isFetched) renameSync(join(prefix, 'bin', name), join(toolCache, name));
+  if (isFetched) renameSync(join(prefix, 'bin', program), join(toolCache, name));
   rmSync(folder, { recursive: true });
 }
 

@@ -4,6 +4,7 @@ import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
+import { chosenHelm, findHelm, pathWithHelm } from '../../support/helm.mjs';
 import { isInstalled } from '../../support/installed.mjs';
 
 export const root = join(import.meta.dirname, '..', '..', '..');
@@ -22,11 +23,13 @@ export interface ProcessResult {
   readonly stderr: string;
 }
 
+const path = pathWithHelm(chosenHelm);
+
 export function run(program: string, args: readonly string[], input = ''): ProcessResult {
   return spawnSync(program, args, {
     encoding: 'utf8',
     // Helm and promtool run hundreds of times, and spend a quarter of each short run on collecting garbage.
-    env: { ...process.env, GOGC: '800' },
+    env: { ...process.env, GOGC: '800', PATH: path },
     cwd: root,
     input,
     maxBuffer: 32 * 1024 * 1024,
@@ -34,7 +37,7 @@ export function run(program: string, args: readonly string[], input = ''): Proce
 }
 
 export function has(program: 'helm' | 'promtool'): boolean {
-  return isInstalled(program);
+  return isInstalled(program) || (program === 'helm' && findHelm(chosenHelm) !== undefined);
 }
 
 /** Suffix for titles of tests that need helm. */

@@ -1,0 +1,28 @@
+/** A real ntfy server, to which the installation guides send their first message. */
+import { findProgram } from './installed.mjs';
+
+/** The placeholder of the guides, which a test keeps as its topic. */
+const topic = 'YOUR-TOPIC';
+const defaultPort = 9_099;
+
+/** Returns the command that serves ntfy on an address of its machine, with the messages in memory. */
+export function ntfyCommand(host: string, port: number = defaultPort): string[] {
+  return [findProgram('ntfy') ?? 'ntfy', 'serve', '--listen-http', `${host}:${port}`];
+}
+
+/** Returns the text that replaces `https://ntfy.sh` in a guide. */
+export function ntfyOrigin(host: string, port: number = defaultPort): string {
+  return `http://${host}:${port}`;
+}
+
+/** Returns the URL that lists the stored messages of the guides' topic, one JSON object on each line. */
+export function ntfyMessagesUrl(host: string): string {
+  return `${ntfyOrigin(host)}/${topic}/json?poll=1`;
+}
+
+/** Returns the title and the text of each message in the answer of `ntfyMessagesUrl`. */
+export function readNtfyMessages(answer: string): string {
+  const lines = answer.split('\n').filter((line) => line !== '');
+  const messages = lines.map((line) => JSON.parse(line) as { readonly title: string; readonly message: string });
+  return messages.map(({ title, message }) => `${title} ${message}`).join('\n');
+}
