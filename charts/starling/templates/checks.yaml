@@ -81,6 +81,13 @@
 {{- fail (printf "node.notify.addresses: the ntfy topic is the example of the manual, so everybody can read and write it. Use a random topic, such as ntfy:https://ntfy.sh/starling-%s" (randAlphaNum 24 | lower)) -}}
 {{- end -}}
 {{- end -}}
+{{- /* Earlier charts accepted these addresses. Only the installed Secret tells whether an address is new, so without a cluster the notes only warn. */ -}}
+{{- range $address := include "starling.addressesWithoutTopic" . | fromJsonArray -}}
+{{- $installed := include "starling.findOwn" (list $ "v1" "Secret" "-notify") | fromJson | dig "data" "addresses" "" | b64dec -}}
+{{- if and (include "starling.seesCluster" $) (not (regexMatch (printf `(^|[\s,;])%s($|[\s,;])` (regexQuoteMeta $address)) $installed)) -}}
+{{- fail (include "starling.topicRule" $) -}}
+{{- end -}}
+{{- end -}}
 {{- if and (eq .Values.ui.token.scope "all") (not .Values.ui.token.secret.name) -}}
 {{- fail "ui.token.scope: all needs ui.token.secret.name" -}}
 {{- end -}}

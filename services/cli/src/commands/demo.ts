@@ -8,6 +8,7 @@ import { maxInitialNodes, runCluster } from '../cluster/run-cluster.js';
 import { localNodeArgument, runControl } from '../cluster/run-control.js';
 import { type Command, defineCommand, type Values } from '../command.js';
 import { refuseExampleTopic } from '../hosts/example-topic.js';
+import { rejectNewUnusableAddresses } from '../hosts/receivers.js';
 import { readPolicyFile } from '../policy/policy-file.js';
 import { UsageError } from '../usage.js';
 
@@ -99,6 +100,7 @@ async function runDemo(values: Values<Record<never, never>, typeof flags>, hasSh
   if (parsed?.ok === false) throw new UsageError(`--sample-interval: ${parsed.reason}.`);
   if (rules !== undefined && !existsSync(rules)) throw new UsageError(`--rules: ${resolve(rules)} does not exist.`);
   refuseExampleTopic(notify, '--notify');
+  rejectNewUnusableAddresses(notify, '', '--notify');
   if (policy !== undefined) await readPolicyFile(policy);
   const warning = describeOverload(nodes, computer);
   if (warning !== null) process.stderr.write(`${warning}\n`);

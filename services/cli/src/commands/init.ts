@@ -6,9 +6,12 @@ import { networkSettingsError, newNetworkSettings, withLogs } from '../hosts/inv
 import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
 import { describePageUrl, pageUrlOf, pageUrlVariable, readPageFlag } from '../hosts/page-address.js';
 import {
+  describeUnusableAddresses,
   invitedSenders,
   readNotifyFlag,
+  readReceiversFile,
   receiverNames,
+  rejectNewUnusableAddresses,
   savedReceivers,
   saveReceivers,
   wantedSenders,
@@ -74,6 +77,7 @@ export const init = defineCommand({
     if (error !== null) throw new UsageError(`Cannot create the network: ${error}.`);
     const receivers = notify === undefined ? savedReceivers(old ?? folder) : readNotifyFlag(notify);
     if (given === null) refuseExampleTopic(receivers, '--notify');
+    if (notify !== undefined) rejectNewUnusableAddresses(receivers, readReceiversFile(old ?? folder), '--notify');
     if (old !== null) {
       // The first step of this replacement needs invitations from the old root.
       await readRoot(old.path, null);
@@ -98,6 +102,7 @@ export const init = defineCommand({
       '',
       `Seeds: ${network.seeds.join(', ')}`,
       ...describeNotifications(receivers, result.senders),
+      ...describeUnusableAddresses(receivers),
       ...(receivers === '' && pageUrl === undefined ? [] : [describeLinks(folder)]),
       `Operator keys: ${result.operatorKeys.join(',')}`,
       '',

@@ -8,7 +8,15 @@ import { formatInvitation, isHostName, typedLabelsError } from '../hosts/invitat
 import { makeInvitation } from '../hosts/keyed-invitation.js';
 import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
 import { adoptPage, proposePageUrl } from '../hosts/page-entry.js';
-import { invitedSenders, readNotifyFlag, receiverNames, savedReceivers } from '../hosts/receivers.js';
+import {
+  describeUnusableAddresses,
+  invitedSenders,
+  readNotifyFlag,
+  readReceiversFile,
+  receiverNames,
+  rejectNewUnusableAddresses,
+  savedReceivers,
+} from '../hosts/receivers.js';
 import { findStandInSeeds, hostOfDestination } from '../hosts/seeds.js';
 import { defaultReceivers } from '../hosts/senders.js';
 import { joinRemotely, requestKeys, UnfinishedJoinError } from '../hosts/ssh.js';
@@ -55,6 +63,7 @@ export const invite = defineCommand({
     folder.network();
     const receivers = await chooseReceivers(folder, name, notify, sender);
     if (receivers) process.stderr.write(`${name} will send notifications to ${receiverNames(receivers).join(', ')}.\n`);
+    for (const sentence of describeUnusableAddresses(receivers ?? '')) process.stderr.write(`${sentence}\n`);
     const standInSeeds = await findStandInSeeds(folder, name);
     const hasPage = page || folder.hasInvitedPage(name);
     const order = {
@@ -102,11 +111,20 @@ async function chooseReceivers(
   notify: string | undefined,
   isSender: boolean,
 ): Promise<string | undefined> {
-  if (!isSender) return notify === undefined ? defaultReceivers(folder, name, Date.now()) : readNotifyFlag(notify);
+  if (!isSender)
+    return notify === undefined ? defaultReceivers(folder, name, Date.now()) : readOwnReceivers(folder, name, notify);
   if (notify !== undefined) throw new UsageError('Use either --sender or --notify.');
   const receivers = savedReceivers(folder);
   if (receivers === '')
     throw new CommandError(`${folder.path} has no receivers. Name them with --notify in place of --sender.`);
+  return receivers;
+}
+
+/** The folder does not store a host's own addresses, so every address of a sender counts as an address that it already has. */
+function readOwnReceivers(folder: OperatorFolder, name: string, notify: string): string {
+  const receivers = readNotifyFlag(notify);
+  if (!invitedSenders(folder, Date.now()).includes(name))
+    rejectNewUnusableAddresses(receivers, readReceiversFile(folder), '--notify');
   return receivers;
 }
 

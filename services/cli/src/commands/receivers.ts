@@ -4,7 +4,15 @@ import { listOf } from '@starling/contract';
 import { defineCommand } from '../command.js';
 import { changeHosts, describeUnchanged, destinationOf, sshUserFlag } from '../hosts/host-change.js';
 import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
-import { readNotifyFlag, receiverNames, saveReceivers, wantedSenders } from '../hosts/receivers.js';
+import {
+  describeUnusableAddresses,
+  readNotifyFlag,
+  readReceiversFile,
+  receiverNames,
+  rejectNewUnusableAddresses,
+  saveReceivers,
+  wantedSenders,
+} from '../hosts/receivers.js';
 import { commandName } from '../installation.js';
 import { jsonFlag, printResult } from '../terminal.js';
 import { commandExitCodes } from '../usage.js';
@@ -27,6 +35,7 @@ export const receiversCommand = defineCommand({
     const folder = new OperatorFolder(dir);
     const { cluster } = folder.network();
     const notify = readNotifyFlag(addresses === '-' ? (await readAll(process.stdin)).trim() : addresses, 'receivers');
+    rejectNewUnusableAddresses(notify, readReceiversFile(folder), 'receivers');
     saveReceivers(folder, notify);
     const hosts = folder.admittedHosts(Date.now());
     const senders = hosts.filter(({ isSender }) => isSender === true);
@@ -38,6 +47,7 @@ export const receiversCommand = defineCommand({
     const receivers = receiverNames(notify);
     const lines = [
       `Receivers: ${receivers.join(', ') || 'none'}.`,
+      ...describeUnusableAddresses(notify),
       ...(outcome.changed.length === 0 ? [] : [`Changed: ${listOf(outcome.changed)}.`]),
       ...(chosen.length === 0 ? ['This folder has invited no sender, so only later invitations change.'] : []),
       ...describeUnchanged(outcome, 'set STARLING_NOTIFY in node.env there and restart the node'),

@@ -8,6 +8,7 @@ import { HostFolder } from '../hosts/host-folder.js';
 import { formatInvitation } from '../hosts/invitation.js';
 import { makeLeafKey, publicKeyInfoOf } from '../hosts/keys.js';
 import { OperatorFolder } from '../hosts/operator-folder.js';
+import { saveReceivers } from '../hosts/receivers.js';
 import { type HostAccess, knownHostsOf, renewRoot, replaceOnHosts, rootOf } from '../hosts/root-replacement.js';
 import { shortFingerprintOf } from '../hosts/root-steps.js';
 import { readChoices } from './choices.js';
@@ -148,6 +149,38 @@ it('a new host and a new network refuse the example topic, and propose a random 
   expect(refused.stderr).toMatch(proposal);
   expect(operator.exists).toBe(false);
 });
+
+const withoutTopic = 'ntfy:https://ntfy.example/secret.topic';
+const topicRule = 'ntfy ntfy.example gets no messages: the address must end with a topic of 1 to 64 letters';
+
+it('a host rejects a new address of ntfy without a topic, and starts with the address that it has', async () => {
+  const { host, up } = volumes();
+  await expect(up({ STARLING_NOTIFY: withoutTopic })).rejects.toThrow(`STARLING_NOTIFY: ${topicRule}`);
+  await up({ STARLING_NOTIFY: notify });
+  await expect(up({ STARLING_NOTIFY: withoutTopic })).rejects.toThrow(topicRule);
+
+  storeSettings(host, 'node', { STARLING_NOTIFY: withoutTopic });
+  expect(await up()).toContain(topicRule);
+  expect(await up({ STARLING_NOTIFY: `${notify},${withoutTopic}` })).toMatch(/#2 gets no messages/);
+  await expect(up({ STARLING_NOTIFY: `${withoutTopic}/` })).rejects.toThrow(topicRule);
+});
+
+it.each([['init', '--notify'], ['invite', 'web-2', '--notify'], ['receivers']])(
+  '%s rejects an address of ntfy without a topic, unless the network already has that address',
+  async (...command) => {
+    const { operator, up } = volumes();
+    await up();
+    const runCommand = () => runInProcess([...command, withoutTopic, '--dir', operator.path]);
+    const rejected = await runCommand();
+    expect(rejected).toMatchObject({ code: 2, stderr: expect.stringContaining(topicRule) });
+    expect(rejected.stderr).not.toContain('secret');
+
+    saveReceivers(operator, withoutTopic);
+    const { code, stdout, stderr } = await runCommand();
+    expect(stdout + stderr).toContain(topicRule);
+    expect(code).not.toBe(2);
+  },
+);
 
 it('the policy editor gets one key, which only its own user can read', async () => {
   const { editor, owners, up } = volumes();

@@ -14,7 +14,12 @@ import { type Invitation, newNetworkSettings } from '../hosts/invitation.js';
 import { makeLeafKey, publicKeyInfoOf } from '../hosts/keys.js';
 import type { OperatorFolder } from '../hosts/operator-folder.js';
 import { gatewaySettingsFor, isServedDirectly, pageUrlVariable } from '../hosts/page-address.js';
-import { receiverNames, saveReceivers } from '../hosts/receivers.js';
+import {
+  describeUnusableAddresses,
+  receiverNames,
+  rejectNewUnusableAddresses,
+  saveReceivers,
+} from '../hosts/receivers.js';
 import type { Variables } from '../hosts/settings-file.js';
 import { CommandError } from '../usage.js';
 import { type Choices, defaultAddress, defaultName } from './choices.js';
@@ -43,7 +48,7 @@ export async function setUpHost(
   print: Print,
   interfaceAddresses: readonly string[] = ownAddresses(),
 ): Promise<void> {
-  if (!host.has('node')) refuseExampleTopic(choices.notify ?? '', 'STARLING_NOTIFY');
+  checkReceivers(host, choices.notify ?? '');
   const isFounder = choices.invitation === undefined && !host.has('node');
   const address = choices.address ?? (isFounder ? defaultAddress() : undefined);
   if (isFounder) await createNetwork(host, operator, address ?? '', choices.notify);
@@ -61,11 +66,18 @@ export async function setUpHost(
   print(
     `Notifications: ${receiverNames(notify).join(', ') || 'none from this host. To get them, set STARLING_NOTIFY'}.`,
   );
+  for (const sentence of describeUnusableAddresses(notify)) print(sentence);
   if (!isFounder && choices.notify !== undefined)
     print('Other hosts keep their receivers until they get STARLING_NOTIFY too.');
   if (pageUrl !== undefined && host.has('gateway')) print(`The web UI is at ${pageUrl}. ${signInAdvice}`);
   for (const line of [describeExampleTopic(notify) ?? [], describeExposure(host, operator, interfaceAddresses)].flat())
     print(line);
+}
+
+/** Compose passes the same variables at every start, so a host must keep starting with the addresses that it has. */
+function checkReceivers(host: HostFolder, notify: string): void {
+  if (!host.has('node')) refuseExampleTopic(notify, 'STARLING_NOTIFY');
+  rejectNewUnusableAddresses(notify, host.variables('node')['STARLING_NOTIFY'] ?? '', 'STARLING_NOTIFY');
 }
 
 function describeExposure(host: HostFolder, operator: OperatorFolder, interfaceAddresses: readonly string[]): string[] {

@@ -21,6 +21,26 @@ export function readNotifyFlag(text: string, source: string = '--notify'): strin
   return asSettingValue(text);
 }
 
+/** Returns one sentence for each address to which no message can arrive, such as an address of ntfy without a topic. */
+export function describeUnusableAddresses(addresses: string): string[] {
+  const sinks = readSinks(addresses);
+  if (!sinks.ok) return [];
+  return sinks.value.flatMap(({ name, warning }) =>
+    warning === undefined ? [] : `${name} gets no messages: ${warning}.`,
+  );
+}
+
+/**
+ * Rejects an unusable address unless the installation already has that address, because an upgrade must need no action.
+ * @throws UsageError
+ */
+export function rejectNewUnusableAddresses(addresses: string, earlierAddresses: string, source: string): void {
+  const earlier = splitAddresses(earlierAddresses);
+  const added = splitAddresses(addresses).filter((address) => !earlier.includes(address));
+  const [sentence] = describeUnusableAddresses(added.join('\n'));
+  if (sentence !== undefined) throw new UsageError(`${source}: ${sentence}`);
+}
+
 /** Returns the names of the receivers, which contain no secret. */
 export function receiverNames(addresses: string): string[] {
   const sinks = readSinks(addresses);
@@ -35,11 +55,17 @@ export function saveReceivers(folder: OperatorFolder, addresses: string): void {
 /** Returns the addresses that `init` has saved, separated by commas. @throws CommandError */
 export function savedReceivers(folder: OperatorFolder): string {
   const path = folder.file(receiversFile);
-  const text = existsSync(path) ? readTextFile(path) : '';
+  const text = readReceiversFile(folder);
   if (isGarbled(text)) throw new CommandError(`${path}: ${garbledReason}.`);
   const sinks = readSinks(text);
   if (!sinks.ok) throw new CommandError(`${path}: ${sinks.reason}.`);
   return asSettingValue(text);
+}
+
+/** Returns the saved addresses unchecked, so that a command can replace a damaged file. */
+export function readReceiversFile(folder: OperatorFolder): string {
+  const path = folder.file(receiversFile);
+  return existsSync(path) ? readTextFile(path) : '';
 }
 
 /** Returns the names of the hosts whose newest invitation contains receivers, except revoked and expired hosts. */

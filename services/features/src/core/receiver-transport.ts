@@ -16,6 +16,8 @@ export interface NamedAddress {
 /** An address, together with what the transport must know about the service behind the address. */
 export interface Destination extends NamedAddress {
   readonly receiver: { readonly type: string; readonly mayAnswerWithPage?: boolean; readonly moves?: ChatMoves };
+  /** Why the service will reject every message to this address. The text contains no part of the URL. */
+  readonly warning?: string | undefined;
 }
 
 /** How to follow a chat that has got a new id. */
@@ -59,7 +61,10 @@ export interface ReceiverTransport {
   call(address: NamedAddress): Promise<void>;
   /** Resolves to false if no connection to the receiver can be made. Sends nothing, and never rejects. */
   reaches?(sink: Destination): Promise<boolean>;
-  /** Returns the reason if the last mail to this receiver reached only some of its recipients, and otherwise null. */
+  /**
+   * Returns a failure that `send` has not thrown, or null: the last mail reached only some of its recipients, or the
+   * address has a warning and has not yet taken a message.
+   */
   partialFailure?(name: string): string | null;
   /** Loads the HTTP and mail libraries in advance, as far as the configured addresses need them. */
   prepare?(): void;

@@ -13,6 +13,8 @@ export interface Sink extends NamedAddress {
   readonly receiver: Receiver;
   /** True if the owner has named the receiver, and this sender has no other address of that name and type. */
   readonly isNamed?: boolean;
+  /** The result of the receiver's `addressWarning`. */
+  readonly warning?: string | undefined;
 }
 
 export interface SinkIdentity extends Pick<Sink, 'name' | 'isNamed'> {
@@ -88,7 +90,8 @@ export function readSink(written: string): Result<Sink> {
   receiver.completeUrl?.(url);
   const reason = receiver.addressError?.(url) ?? null;
   if (reason !== null) return { ok: false, reason };
-  const sink = { name: `${name ?? receiver.type} ${url.host}`, receiver, url: () => new URL(url) };
+  const warning = receiver.addressWarning?.(url);
+  const sink = { name: `${name ?? receiver.type} ${url.host}`, receiver, warning, url: () => new URL(url) };
   return { ok: true, value: name === undefined ? sink : { ...sink, isNamed: true } };
 }
 

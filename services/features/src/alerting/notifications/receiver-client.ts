@@ -42,6 +42,7 @@ class ReceiverClient implements ReceiverTransport {
     const { notify, notifyHeartbeat, notifyCaFile, notifyHeadersFile } = context.settings;
     this.#context = context;
     this.#addresses = [...notify, ...(notifyHeartbeat === null ? [] : [notifyHeartbeat])];
+    for (const { name, warning } of notify) this.#partialFailures.set(name, warning ?? null);
     this.#headers = atStart(`STARLING_NOTIFY_HEADERS_FILE, ${notifyHeadersFile ?? ''}`, () => this.#readHeaders());
     const authorities =
       notifyCaFile === null
@@ -68,8 +69,17 @@ class ReceiverClient implements ReceiverTransport {
       return this.#sendMail(sink, address.value, mail, 0);
     }
     const { moves, mayAnswerWithPage } = sink.receiver;
-    if (moves === undefined) await this.#http.send({ ...request, url, secretHeaders, mayAnswerWithPage });
-    else await this.#sendToChat(sink, request, moves, secretHeaders);
+    try {
+      if (moves === undefined) await this.#http.send({ ...request, url, secretHeaders, mayAnswerWithPage });
+      else await this.#sendToChat(sink, request, moves, secretHeaders);
+    } catch (error) {
+      // The answer "404 page not found" would hide what is wrong with the address.
+      const warning = this.partialFailure(sink.name);
+      if (warning === null || !(error instanceof DeliveryError) || !error.isLasting) throw error;
+      throw new DeliveryError(`${warning} (${error.message})`, { isLasting: true });
+    }
+    // The address works despite its warning, for example because a reverse proxy adds the topic.
+    this.#partialFailures.delete(sink.name);
     if (request.next !== undefined) await this.send(sink, request.next);
   }
 

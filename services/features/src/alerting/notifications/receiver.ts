@@ -31,6 +31,11 @@ export interface Receiver {
    */
   readonly addressError?: (url: URL) => string | null;
   /**
+   * Like `addressError`, for a mistake that earlier releases accepted. A node with such a URL starts and reports the
+   * mistake, so that an upgrade needs no action. Only the commands that set a new address reject the URL.
+   */
+  readonly addressWarning?: (url: URL) => string | undefined;
+  /**
    * Builds the request for a notification. This pure function must escape all text and respect the service's size
    * limit.
    */

@@ -18,6 +18,12 @@ const parametersByHeader: Readonly<Record<string, readonly string[]>> = {
 
 const emojis = { critical: 'rotating_light', warning: 'warning', resolved: 'white_check_mark' } as const;
 
+/**
+ * The path may have a prefix, which a reverse proxy removes. The chart's "starling.addressesWithoutTopic" has the same
+ * pattern.
+ */
+const pathWithTopic = /\/[\w-]{1,64}$/;
+
 export const ntfy: Receiver = {
   type: 'ntfy',
   recognizes: ({ hostname }) => hostname === 'ntfy.sh',
@@ -26,6 +32,10 @@ export const ntfy: Receiver = {
   completeUrl: (url) => {
     if (url.username.startsWith('tk_') && url.password === '') [url.username, url.password] = ['', url.username];
   },
+  addressWarning: ({ pathname }) =>
+    pathWithTopic.test(pathname)
+      ? undefined
+      : 'the address must end with a topic of 1 to 64 letters, digits, "-" or "_"',
   request: (message, context, url) => {
     const { title, level, links } = present(message, context);
     const headers = {
