@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds both images, gets them to the cluster of the current kubectl context, and installs or upgrades the chart.
+# Builds both images, gets them to the cluster of the current kubectl context, installs or upgrades the chart, and waits.
 #
 #   k8s/install.sh [REGISTRY] [options of helm]
 #
@@ -73,5 +73,10 @@ kubectl get namespace "$namespace" >/dev/null 2>&1 || kubectl create namespace "
 level=$(kubectl get namespace "$namespace" --output 'jsonpath={.metadata.labels.pod-security\.kubernetes\.io/enforce}')
 [[ -n $level || $* =~ node\.(access=pod|hostAccess=false) ]] ||
   kubectl label namespace "$namespace" pod-security.kubernetes.io/enforce=privileged
-helm upgrade --install starling "$root/charts/starling" --namespace "$namespace" --reset-then-reuse-values --wait \
+helm upgrade --install starling "$root/charts/starling" --namespace "$namespace" --reset-then-reuse-values \
   --set-string "image.registry=$registry,image.node.tag=$tag,image.ui.tag=$tag" "$@"
+
+# With one of these options, Helm has waited as the user has chosen, or has installed nothing.
+[[ " $*" =~ \ --(wait|dry-run)($|[\ =]) ]] && exit
+[[ " $*" =~ \ --timeout[\ =]([^\ ]+) ]] && timeout=${BASH_REMATCH[1]} || timeout=5m
+NAMESPACE=$namespace RELEASE=starling "$root/k8s/wait.sh" "$timeout"

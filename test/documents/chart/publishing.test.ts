@@ -9,13 +9,18 @@ import { currentVersion } from '../../processes/compatibility/releases.js';
 import { isInstalled } from '../../support/installed.mjs';
 import { root, run } from './helm.js';
 
-/** Every imitation logs its call. The variables CONTEXT, ARCHITECTURES and FAILING control the answers. */
+/** Every imitation logs its call. The variables CONTEXT, ARCHITECTURES, PODS and FAILING control the answers. */
 const imitation = `#!/bin/sh
 call="\${0##*/} $*"
 printf '%s\\n' "$call" >> "$CALLS"
 case $call in
   "\${FAILING:-nothing}"*) exit 1 ;;
   'kubectl config current-context') echo "\${CONTEXT:-production}" ;;
+  'kubectl get --filename'*) [ -z "$PODS" ] || echo DaemonSet,starling,starling,RollingUpdate ;;
+  *'get daemonset'*) echo 2 2 3 ;;
+  *'get controllerrevisions'*) echo new ;;
+  *'get pods'*) for pod in $PODS; do echo "$pod"; done ;;
+  'kubectl get nodes --output'*) printf 'a True\\nb True\\ndead Unknown\\n' ;;
   'kubectl get nodes'*) for architecture in $ARCHITECTURES; do echo "$architecture"; done ;;
 esac
 `;
@@ -62,7 +67,27 @@ describe('k8s/install.sh', () => {
     const { status, stderr, calls } = install(['registry.invalid'], variables);
     expect([status, stderr]).toEqual([0, '']);
     const uiCalls = nodeCalls.map((call) => call.replaceAll('node', 'ui'));
-    expect(calls).toEqual([...nodeCalls, ...uiCalls, expect.stringContaining('image.node.tag=TAG')]);
+    expect(calls).toEqual([
+      ...nodeCalls,
+      ...uiCalls,
+      expect.stringContaining('image.node.tag=TAG'),
+      expect.stringContaining('helm get manifest'),
+    ]);
+  });
+
+  it.each([
+    ['a,new,True, b,new,True, dead,old,False,deleted', ''],
+    ['a,new,True, b,old,True, dead,old,False,deleted', 'no new pod that is ready: b.'],
+    ['a,new,False, b,new,True,deleted dead,new,,', 'no new pod that is ready: a b.'],
+    ['a,new,True, dead,new,, ,new,,', '2 of 3 machines have a pod'],
+  ])('waits only for the machines that are up, with the pods %s', (pods, message) => {
+    const { status, stderr } = install(['registry.invalid', '--timeout', '0s'], { ARCHITECTURES: 'amd64', PODS: pods });
+    expect([status, stderr]).toEqual([message === '' ? 0 : 1, expect.stringContaining(message)]);
+  });
+
+  it.each(['--dry-run=server', '--wait=false', '--wait'])('does not wait by itself with %s', (option) => {
+    const variables = { ARCHITECTURES: 'amd64', FAILING: 'helm get' };
+    expect(install(['registry.invalid', option], variables)).toMatchObject({ status: 0, isInstalled: true });
   });
 
   it('loads the images into kind, and names the CPUs that get no node', () => {
