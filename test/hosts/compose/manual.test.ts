@@ -2,22 +2,24 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { InstallPage, ntfyProgram } from '../../support/install-page.js';
-import { Site } from '../stack/site.js';
+import { InstallPage } from '../../support/install-page.js';
+import { ntfyOrigin } from '../../support/ntfy.js';
+import { hostAddress, Site } from '../stack/site.js';
+import { startNtfy } from './chat.js';
 import { Engine } from './engine.js';
 import { buildImages } from './images.js';
 
 const poll = { timeout: 180_000, interval: 2_000 };
 
 it('the page about Compose leads to a message, a policy, a second host and a clean removal', async () => {
-  const page = new InstallPage('docker', { 'https://ntfy.sh': 'http://198.18.0.1:9099', 'sudo ': '' });
+  const page = new InstallPage('docker', { 'https://ntfy.sh': ntfyOrigin(hostAddress(1)), 'sudo ': '' });
   const site = await Site.open(2);
   const [first, second] = [await Engine.start(site, 1), await Engine.start(site, 2)];
   for (const engine of [first, second]) await buildImages(engine);
-  site.unit(1, 'chat', [process.execPath, '-e', ntfyProgram(join(first.folder, 'chat.txt'))]).start();
+  const readMessages = startNtfy(site, 1);
 
   await first.run(page.take(/^STARLING_NOTIFY/));
-  await expect.poll(() => first.run('cat chat.txt'), poll).toContain(':9743/');
+  await expect.poll(readMessages, poll).toContain(':9743/');
   expect(await first.run(page.take(/sign-in/))).toContain('#sign-in=');
 
   writeFileSync(join(first.folder, 'policy.yaml'), 'rules:\n  cpu-busy: false\n');

@@ -1,18 +1,17 @@
 /** The README's own line starts Starling from compose.yaml on a real Docker engine. Only the address of ntfy is replaced. */
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { ntfyProgram } from '../../support/install-page.js';
 import { isInstalled } from '../../support/installed.mjs';
+import { ntfyOrigin } from '../../support/ntfy.js';
 import { printed } from '../../support/printed-commands.js';
 import { composeLine, readmeLine } from '../../support/readme-commands.js';
 import { canMakeNamespaces } from '../incidents/fleet/namespace.js';
-import { Site } from '../stack/site.js';
+import { hostAddress, Site } from '../stack/site.js';
+import { startNtfy } from './chat.js';
 import { Engine } from './engine.js';
 import { buildImages } from './images.js';
 import { makeShopImage, Shop } from './shop.js';
 
-const canRun = canMakeNamespaces && ['dockerd', 'docker-compose'].every(isInstalled);
+const canRun = canMakeNamespaces && ['dockerd', 'docker-compose', 'ntfy'].every(isInstalled);
 
 it.runIf(canRun)('one command gives a first message, and then a message about a killed database', async () => {
   const site = await Site.open(2);
@@ -21,13 +20,11 @@ it.runIf(canRun)('one command gives a first message, and then a message about a 
   await makeShopImage(engine);
   const shop = new Shop(engine, 'shop', 8_010, 'no');
   await shop.compose('up -d');
-  const chatFile = join(engine.folder, 'chat.txt');
-  writeFileSync(chatFile, '');
-  site.unit(2, 'chat', [process.execPath, '-e', ntfyProgram(chatFile)]).start();
+  const readMessages = startNtfy(site, 2);
   const untilChat = (wanted: RegExp) =>
-    expect.poll(() => readFileSync(chatFile, 'utf8'), { timeout: 180_000, interval: 1_000 }).toMatch(wanted);
+    expect.poll(readMessages, { timeout: 180_000, interval: 1_000 }).toMatch(wanted);
 
-  await engine.run(readmeLine(composeLine).replace('https://ntfy.sh', 'http://127.0.0.1:9099'));
+  await engine.run(readmeLine(composeLine).replace('https://ntfy.sh', ntfyOrigin(hostAddress(2))));
   await untilChat(
     /containers \(shop and starling\) and 1 site\. (?:[^.]*starling doctor[^.]+\. )?Web UI: http:\/\/[\d.]+:9743\//,
   );

@@ -1,0 +1,9 @@
+import { ntfyCommand, ntfyMessagesUrl, readNtfyMessages } from '../../support/ntfy.js';
+import { hostAddress, type Site } from '../stack/site.js';
+
+/** Starts ntfy on a test host. Returns a function that reads all messages so far. */
+export function startNtfy(site: Site, host: number): () => Promise<string> {
+  const address = hostAddress(host);
+  site.unit(host, 'chat', ntfyCommand(address)).start();
+  return async () => readNtfyMessages(await site.namespace(host).run(`curl -sf '${ntfyMessagesUrl(address)}'`));
+}
