@@ -88,7 +88,7 @@ export const stages = [
     name: 'units',
     isInGate: true,
     hangMinutes: 15,
-    tools: ['actionlint', 'amtool', 'curl', 'helm', 'ip', 'promtool'],
+    tools: ['actionlint', 'amtool', 'curl', 'helm4', 'ip', 'promtool'],
     steps: [
       {
         files: [
@@ -161,6 +161,7 @@ export const stages = [
       'chromium',
       'haproxy',
       'nginx',
+      'ntfy',
       'promtool',
       'stress-ng',
       'traefik',
@@ -188,7 +189,7 @@ export const stages = [
     name: 'outages',
     isInGate: true,
     hangMinutes: 30,
-    tools: [...dockerTools, 'amtool', 'chromium', 'dnsmasq', 'promtool'],
+    tools: [...dockerTools, 'amtool', 'chromium', 'dnsmasq', 'ntfy', 'promtool'],
     steps: [
       // These tests mostly wait for the real timers of their nodes. More files at once could stall each other's nodes.
       {
@@ -230,7 +231,7 @@ export const stages = [
     name: 'cluster',
     isInGate: true,
     hangMinutes: 40,
-    tools: ['chromium'],
+    tools: ['chromium', 'helm3', 'helm4'],
     cluster: [...twoMachines, '--with-monitoring'],
     steps: [
       {
@@ -302,19 +303,18 @@ export const stages = [
     name: 'compose',
     isInGate: false,
     hangMinutes: 90,
-    tools: dockerTools,
+    tools: [...dockerTools, 'docker-buildx', 'ntfy'],
     steps: [{ workers: 1, files: ['test/hosts/compose/'] }],
   },
   {
     name: 'cluster-faults',
     isInGate: false,
     hangMinutes: 120,
-    tools: ['chromium'],
+    tools: ['chromium', 'helm4'],
     cluster: ['--machines', '3', '--with-network-policy', '--with-monitoring'],
     steps: [
       // This file bounds the delay of records, which the pods of other files would lengthen.
       { files: [`${kubernetes}/install.test.ts`] },
-      { files: [`${kubernetes}/manual.test.ts`] },
       { files: [`${kubernetes}/`] },
       // These files break the services or the machines of the whole cluster, and the last one removes a machine.
       { env: { STARLING_TEST_ALONE: 'true' }, files: [`${kubernetes}/health.test.ts`] },
@@ -322,9 +322,26 @@ export const stages = [
     ],
   },
   {
+    name: 'helm',
+    isInGate: false,
+    hangMinutes: 60,
+    tools: ['actionlint', 'amtool', 'chromium', 'helm3', 'helm4', 'ntfy', 'promtool'],
+    cluster: ['--machines', '3', '--with-monitoring'],
+    steps: [
+      {
+        env: { STARLING_TEST_HELM: '3' },
+        files: [`${kubernetes}/readme.test.ts`, `${kubernetes}/upgrade.test.ts`],
+      },
+      { env: { STARLING_TEST_HELM: '3' }, files: ['test/documents/chart/'] },
+      // This file cuts the power of a machine, and uses both versions of Helm.
+      { files: [`${kubernetes}/manual.test.ts`] },
+    ],
+  },
+  {
     name: 'variants',
     isInGate: false,
     hangMinutes: 120,
+    tools: ['helm4'],
     cluster: twoMachines,
     needsOwnCluster: true,
     steps: [
@@ -341,7 +358,7 @@ export const stages = [
     name: 'replacement',
     isInGate: false,
     hangMinutes: 60,
-    tools: ['traefik'],
+    tools: ['helm4', 'traefik'],
     cluster: [...twoMachines, '--with-monitoring'],
     needsOwnCluster: true,
     needsLastRelease: true,
@@ -351,6 +368,7 @@ export const stages = [
     name: 'ipv6',
     isInGate: false,
     hangMinutes: 30,
+    tools: ['helm4'],
     cluster: [...twoMachines, '--ipv6'],
     needsOwnCluster: true,
     steps: [{ env: { STARLING_TEST_VARIANTS: 'ipv6' }, files: [variants] }],
@@ -359,6 +377,7 @@ export const stages = [
     name: 'oldest-kubernetes',
     isInGate: false,
     hangMinutes: 30,
+    tools: ['helm4'],
     cluster: [...twoMachines, '--kubernetes', '1.30'],
     needsOwnCluster: true,
     steps: [{ env: { STARLING_TEST_VARIANTS: 'oldest' }, files: [variants] }],

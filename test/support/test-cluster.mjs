@@ -1,7 +1,6 @@
 /**
  * The disposable Kubernetes cluster of a stage. STARLING_TEST_KUBECONFIG names any running cluster with cert-manager.
- * Otherwise STARLING_TEST_CLUSTER names a tool with the verbs `up`, `down`, `build` (an image), `run` (a command in reach
- * of the cluster) and `machine` (start, stop or enter a machine).
+ * Otherwise STARLING_TEST_CLUSTER names a tool that makes a cluster. CONTRIBUTING.md lists the verbs of such a tool.
  */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';

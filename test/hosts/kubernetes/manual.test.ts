@@ -1,62 +1,103 @@
-/** Runs the commands of docs/start/kubernetes.md on a disposable cluster. */
+/** Runs the commands of the README and of docs/start/kubernetes.md with each Helm, while one of three machines is dead. */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { currentVersion } from '../../processes/compatibility/releases.js';
+import { findHelm, type HelmVersion } from '../../support/helm.mjs';
 import { InstallPage } from '../../support/install-page.js';
-import { openChat } from './support/chat.js';
+import { isInstalled } from '../../support/installed.mjs';
+import { ntfyCommand, ntfyMessagesUrl, ntfyOrigin, readNtfyMessages } from '../../support/ntfy.js';
+import { clusterLines, readmeLine } from '../../support/readme-commands.js';
+import { findOwnAddress } from './support/chat.js';
 import { kubectl, run } from './support/kubectl.js';
+import { machine, machinesSkipReason } from './support/machines.js';
 import { monitoringSkipReason, query } from './support/prometheus.js';
-import { registry, removeNamespace } from './support/release.js';
+import { registry, registryValues, removeNamespace } from './support/release.js';
 
 const poll = { timeout: 180_000, interval: 2_000 };
-const canRun = 'STARLING_TEST_CLUSTER' in process.env && monitoringSkipReason === '';
+const namespace = 'starling';
+const deadMachine = 'node-3';
+const livingCount = 2;
+const helmVersions = [4, 3] as const;
+const skipReason = machinesSkipReason || monitoringSkipReason;
+const hasPrograms = isInstalled('ntfy') && helmVersions.every((version) => findHelm(version) !== undefined);
 
-it.runIf(canRun)(
-  'the page about Kubernetes leads to the web UI, scrapes, a message and a clean removal',
-  { timeout: 900_000 },
-  async () => {
-    const chat = await openChat();
-    const folder = mkdtempSync(join(tmpdir(), 'starling-manual-'));
-    onTestFinished(async () => {
-      chat.close();
-      rmSync(folder, { recursive: true });
-      await removeNamespace('starling');
-    });
-    const images = `image.registry=${registry},image.node.tag=${currentVersion},image.ui.tag=${currentVersion}`;
-    const page = new InstallPage('kubernetes', {
-      'registry.example.com/team': `registry.invalid --set-string ${images}`,
-      'ntfy:https://ntfy.sh/YOUR-TOPIC': chat.url,
-      busybox: `${registry}/starling-node:${currentVersion} --custom ${folder}/root.json`,
-    });
-    // BusyBox runs as root, and the image that stands in for it does not.
-    writeFileSync(join(folder, 'root.json'), JSON.stringify({ securityContext: { runAsUser: 0 } }));
-    // The page changes the current context. The cluster has the images already, so the builder does nothing.
-    writeFileSync(join(folder, 'config'), await kubectl(['config', 'view', '--flatten']), { mode: 0o600 });
-    const preamble = `export KUBECONFIG=${folder}/config BUILDER=true; ${page.take(/^starling\(\)/)}`;
-    const runLines = async (pattern: RegExp): Promise<void> => {
-      const { status, stdout, stderr } = await run('bash', ['-ec', `${preamble}\n${page.take(pattern)}`]);
-      expect(status, stdout + stderr).toBe(0);
-    };
+/** Runs lines of the manual, and returns their output. */
+async function runLines(lines: string, version: HelmVersion): Promise<string> {
+  const { status, stdout, stderr } = await run('bash', ['-ec', lines], '', version);
+  expect(status, stdout + stderr).toBe(0);
+  return stdout;
+}
 
-    await runLines(/install\.sh|set-context/);
-    const forward = spawn('bash', ['-c', `${preamble}\nexec ${page.take(/port-forward/)}`], { stdio: 'ignore' });
-    onTestFinished(() => void forward.kill());
-    const machineCount = (await kubectl(['get', 'nodes', '--output', 'name'])).trim().split('\n').length;
-    const readNodes = async () => (await fetch('http://127.0.0.1:8080/v1/nodes')).json();
-    await expect.poll(readNodes, poll).toMatchObject({ counts: { alive: machineCount } });
+/** Starts the port-forward of the manual, and waits until the web UI shows the living machines. */
+async function expectWebUi(portForward: string): Promise<void> {
+  const forward = spawn('bash', ['-c', portForward.replace(/^(?=kubectl )/m, 'exec ')], { stdio: 'ignore' });
+  onTestFinished(() => void forward.kill());
+  const readNodes = async () => (await fetch('http://127.0.0.1:8080/v1/nodes')).json();
+  await expect.poll(readNodes, poll).toMatchObject({ counts: { alive: livingCount } });
+}
 
-    await runLines(/monitoring\.enabled/);
-    await expect.poll(() => query('starling_node_up{namespace="starling"} == 1'), poll).toHaveLength(machineCount);
+describe.runIf(skipReason === '' && hasPrograms)(`while a machine is dead${skipReason}`, () => {
+  beforeAll(async () => {
+    await machine('stop', deadMachine);
+    await kubectl(['wait', `node/${deadMachine}`, '--for=condition=Ready=Unknown', '--timeout=3m']);
+  });
+  afterEach(async () => {
+    await removeNamespace(namespace);
+    // No kubelet confirms the end of the pods on the dead machine.
+    await kubectl(['--namespace', namespace, 'delete', 'pods', '--all', '--force']);
+    await removeNamespace(namespace, true);
+  });
+  afterAll(() => machine('start', deadMachine));
 
-    await runLines(/notify/);
-    expect(chat.texts.join()).toMatch(/test/i);
+  it.each(helmVersions)('the README leads to the web UI with Helm %i', async (version) => {
+    expect(await runLines('helm version --short', version)).toMatch(`v${version}.`);
+    await runLines(readmeLine(clusterLines.install).replace(/image\.registry=\S+/, registryValues), version);
+    await runLines(readmeLine(clusterLines.rollout), version);
+    await expectWebUi(readmeLine(clusterLines.portForward));
+  });
 
-    await runLines(/^helm uninstall|^kubectl delete|kubectl debug/);
-    expect(await kubectl(['--namespace', 'starling', 'get', 'secrets,daemonsets', '--output', 'name'])).toBe('');
-    // The cluster has cert-manager already, and reaches no registry.
-    expect(page.remaining).toEqual([expect.stringMatching(/^helm install cert-manager/)]);
-  },
-);
+  it.each(helmVersions)(
+    'the page about Kubernetes leads to the web UI, scrapes, a message and a clean removal with Helm %i',
+    async (version) => {
+      const address = await findOwnAddress();
+      const [program = '', ...args] = ntfyCommand(address);
+      const ntfy = spawn(program, args, { stdio: 'ignore' });
+      const folder = mkdtempSync(join(tmpdir(), 'starling-manual-'));
+      onTestFinished(() => {
+        ntfy.kill();
+        rmSync(folder, { recursive: true });
+      });
+      const images = `${registryValues},image.node.tag=${currentVersion},image.ui.tag=${currentVersion}`;
+      const page = new InstallPage('kubernetes', {
+        'registry.example.com/team': `registry.invalid --set-string ${images}`,
+        'https://ntfy.sh': ntfyOrigin(address),
+        busybox: `${registry}/starling-node:${currentVersion} --custom ${folder}/root.json`,
+      });
+      // BusyBox runs as root, and the image that stands in for it does not.
+      writeFileSync(join(folder, 'root.json'), JSON.stringify({ securityContext: { runAsUser: 0 } }));
+      // The page changes the current context. The cluster has the images already, so the builder does nothing.
+      writeFileSync(join(folder, 'config'), await kubectl(['config', 'view', '--flatten']), { mode: 0o600 });
+      const preamble = `export KUBECONFIG=${folder}/config BUILDER=true; ${page.take(/^starling\(\)/)}`;
+      const linesOf = (pattern: RegExp): string => `${preamble}\n${page.take(pattern)}`;
+
+      expect(await runLines(linesOf(/install\.sh|set-context/), version)).toContain(`are down: ${deadMachine}.`);
+      await expectWebUi(linesOf(/port-forward/));
+
+      await runLines(linesOf(/monitoring\.enabled/), version);
+      const scraped = `starling_node_up{namespace="${namespace}"} == 1`;
+      await expect.poll(() => query(scraped), poll).toHaveLength(livingCount);
+
+      // Only a pod that this upgrade has replaced can send the test.
+      await runLines(linesOf(/notify|wait\.sh/), version);
+      expect(readNtfyMessages(await (await fetch(ntfyMessagesUrl(address))).text())).toMatch(/test/i);
+
+      await runLines(linesOf(/^helm uninstall|^kubectl delete|kubectl debug/), version);
+      expect(await kubectl(['--namespace', namespace, 'get', 'secrets,daemonsets', '--output', 'name'])).toBe('');
+      // The cluster has cert-manager already, and reaches no registry.
+      expect(page.remaining).toEqual([expect.stringMatching(/^helm install cert-manager/)]);
+    },
+  );
+});

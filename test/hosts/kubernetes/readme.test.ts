@@ -12,7 +12,7 @@ import { clusterLines, readmeLine } from '../../support/readme-commands.js';
 import { openedPorts, promisedPorts, socketsScript } from '../../support/security-tables.js';
 import { chart, helm, kubectl, run } from './support/kubectl.js';
 import { monitoringSkipReason, query, rulesOf } from './support/prometheus.js';
-import { registry, release, removeNamespace } from './support/release.js';
+import { registry, registryValues, release, removeNamespace } from './support/release.js';
 
 const poll = { timeout: 120_000, interval: 1_000 };
 
@@ -37,7 +37,7 @@ const isDisposable = ['STARLING_TEST_CLUSTER', 'STARLING_TEST_KUBECONFIG'].some(
 const skipReason = isDisposable ? '' : ' (skipped: STARLING_TEST_KUBECONFIG is not set)';
 
 describe.runIf(isDisposable)(`the installation of the README${skipReason}`, () => {
-  const install = readmeLine(clusterLines.install).replace(/(image\.registry=)\S+/, `$1${registry}`);
+  const install = readmeLine(clusterLines.install).replace(/image\.registry=\S+/, registryValues);
   const namespace = /--namespace (\S+)/.exec(install)?.[1] ?? 'default';
   const origin = 'http://127.0.0.1:8080';
   let forward: ChildProcess | undefined;
@@ -49,6 +49,7 @@ describe.runIf(isDisposable)(`the installation of the README${skipReason}`, () =
   it('leads by a port-forward to a web UI that shows every machine, and that no other pod reaches', async () => {
     const installed = await run('sh', ['-c', install]);
     expect(installed.status, installed.stderr).toBe(0);
+    expect(await run('sh', ['-c', readmeLine(clusterLines.rollout)])).toMatchObject({ status: 0 });
 
     forward = spawn('sh', ['-c', `exec ${readmeLine(clusterLines.portForward)}`], { stdio: 'ignore' });
     const aliveNames = async (): Promise<string[]> => {

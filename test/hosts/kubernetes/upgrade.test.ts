@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { CoverageResponse } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { currentVersion, isInHistory, lastRelease, unpack } from '../../processes/compatibility/releases.js';
+import { chosenHelm, findHelm } from '../../support/helm.mjs';
 import { chart, helm, kubectl, root, run } from './support/kubectl.js';
 import {
   createNamespace,
@@ -71,6 +72,10 @@ async function policies(): Promise<string> {
   ]);
 }
 
+function countWebUis(home: string): Promise<string> {
+  return kubectl(['--namespace', home, 'get', `deployment/${release}-ui`, '--output', 'jsonpath={.spec.replicas}']);
+}
+
 describe(`upgrade and removal${withoutPrevious}`, () => {
   // In this order, since the second replaces the defaults of the release with today's.
   const options = ['--reuse-values', '--reset-then-reuse-values'];
@@ -94,6 +99,17 @@ describe(`upgrade and removal${withoutPrevious}`, () => {
     await expectNoFailure(namespace);
   });
 
+  it.runIf(findHelm(chosenHelm) !== undefined)(
+    `Helm ${chosenHelm} undoes \`kubectl scale\` as the manual says`,
+    async () => {
+      await kubectl(['--namespace', namespace, 'scale', `deployment/${release}-ui`, '--replicas=0']);
+      const command = ['upgrade', release, chart, '--namespace', namespace, '--reset-then-reuse-values'];
+      if (chosenHelm === 4) await expect(helm(command)).rejects.toThrow(/conflict.*\.spec\.replicas/);
+      await helm(chosenHelm === 4 ? [...command, '--force-conflicts'] : command);
+      expect(await countWebUis(namespace)).toBe('1');
+    },
+  );
+
   it('uninstall leaves only what the manual lists, and its commands remove it', async () => {
     expect(await policies()).toContain(namespace);
     await helm(['uninstall', release, '--namespace', namespace, '--wait']);
@@ -113,8 +129,8 @@ describe(`upgrade and removal${withoutPrevious}`, () => {
   });
 });
 
-it.runIf(hasPrevious)(
-  `a DaemonSet of ${lastRelease} keeps what was reachable and watched, also once it was deleted`,
+it.runIf(hasPrevious && findHelm(3) !== undefined)(
+  `a DaemonSet that Helm 3 has installed from ${lastRelease} keeps what was reachable and watched, also once it was deleted`,
   async () => {
     const home = 'starling-daemons';
     const inHome = (...args: string[]): Promise<string> => kubectl(['--namespace', home, ...args]);
@@ -139,13 +155,15 @@ it.runIf(hasPrevious)(
     await createNamespace(home);
     await kubectl(['label', 'namespace', home, '--overwrite', 'pod-security.kubernetes.io/enforce=privileged']);
     const images = ['node', 'ui'].map((image) => `image.${image}.tag=${currentVersion}`);
-    await install(home, ['node.kind=DaemonSet', ...images], previousChart);
+    await install(home, ['node.kind=DaemonSet', ...images], previousChart, 3);
     // This annotation marks a web UI that a release before 0.6.0 has opened.
     await inHome('annotate', '--overwrite', `deployment/${release}-ui`, 'starling/ui-access=kept');
-    await helm(['upgrade', release, previousChart, '--namespace', home, '--reuse-values']);
+    await helm(['upgrade', release, previousChart, '--namespace', home, '--reuse-values'], 3);
     const before = await nodePod();
+    await inHome('scale', `deployment/${release}-ui`, '--replicas=0');
 
     const notes = await upgrade(home, []);
+    expect(await countWebUis(home), 'either Helm undoes the scaling').toBe('1');
     const upgraded = await nodePod();
     expect(settingsOf(upgraded)).toEqual(expect.arrayContaining(settingsOf(before)));
     await untilAsBefore();

@@ -74,18 +74,24 @@ describe('the variants of the chart', () => {
   });
 
   step('it is installed, can be scraped, has a closed web UI, and learns the site', async (story) => {
-    const { name, variant, starling } = story;
+    const { variant, starling } = story;
     await starling.install(variant, watching);
     await expectScrapes(story);
     expect(await isReached(starling, 'ui:http', '/v1/nodes')).toBe(false);
-    // The values for production admit only Prometheus, which shows that the cluster of the tool enforces policies.
-    if (hasTool) await expect.poll(() => isReached(starling, 'api:metrics', '/livez')).toBe(name !== 'production');
     await starling.untilSiteIsKnown();
     const { checks } = await starling.request<ChecksResponse>('/v1/checks');
     expect(checks.find((check) => check.name === 'backend')?.state).toBe('up');
   });
 
   it('the site breaks', () => setSite('broken'));
+
+  // Only the cluster of the tool is known to enforce NetworkPolicies against the API server.
+  it.runIf(hasTool)(`only the values for production close the metrics to strangers${machinesSkipReason}`, async () => {
+    for (const { name, starling } of stories.filter((story) => !failed.has(story.name)))
+      await expect
+        .poll(() => isReached(starling, 'api:metrics', '/livez'), { message: name })
+        .toBe(name !== 'production');
+  });
 
   step('doctor finds the site watched, and the outage is one message', async ({ variant, starling }) => {
     const { namespace } = starling;

@@ -1,6 +1,7 @@
 /** A small client of the cluster that KUBECONFIG names: kubectl and helm as people use them. */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
+import { chosenHelm, type HelmVersion, pathWithHelm } from '../../../support/helm.mjs';
 import { readApi } from './api-reader.js';
 
 export const root = join(import.meta.dirname, '..', '..', '..', '..');
@@ -17,13 +18,21 @@ export interface ProcessResult {
   readonly stderr: string;
 }
 
-/** Never rejects. */
-export function run(program: string, args: readonly string[], input = ''): Promise<ProcessResult> {
+const pathsByHelm = { 3: pathWithHelm(3), 4: pathWithHelm(4) };
+
+/** Never rejects. The program, or a script that it runs, finds the given version of Helm as `helm`. */
+export function run(
+  program: string,
+  args: readonly string[],
+  input = '',
+  helmVersion: HelmVersion = chosenHelm,
+): Promise<ProcessResult> {
+  const env = { ...process.env, PATH: pathsByHelm[helmVersion] };
   return new Promise((resolve) => {
     const child = execFile(
       program,
       args,
-      { cwd: root, timeout: commandTimeoutMs, maxBuffer: maxOutputBytes },
+      { cwd: root, env, timeout: commandTimeoutMs, maxBuffer: maxOutputBytes },
       (error, stdout, stderr) => {
         const status = error === null ? 0 : typeof error.code === 'number' ? error.code : null;
         resolve({ status, stdout, stderr: status === null ? `${stderr}${String(error)}` : stderr });
@@ -36,8 +45,13 @@ export function run(program: string, args: readonly string[], input = ''): Promi
 }
 
 /** @throws with the program's complaint when it fails. */
-async function output(program: string, args: readonly string[], input?: string): Promise<string> {
-  const { status, stdout, stderr } = await run(program, args, input);
+async function output(
+  program: string,
+  args: readonly string[],
+  input?: string,
+  helmVersion?: HelmVersion,
+): Promise<string> {
+  const { status, stdout, stderr } = await run(program, args, input, helmVersion);
   if (status !== 0) throw new Error(`${program} ${args.join(' ')}: ${stderr.trim() || stdout.trim()}`);
   return stdout;
 }
@@ -46,8 +60,8 @@ export function kubectl(args: readonly string[], input?: string): Promise<string
   return output('kubectl', args, input);
 }
 
-export function helm(args: readonly string[]): Promise<string> {
-  return output('helm', args);
+export function helm(args: readonly string[], version?: HelmVersion): Promise<string> {
+  return output('helm', args, '', version);
 }
 
 export interface KubernetesResource {

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { sumOfMetric } from '../../../support/exposition.js';
+import type { HelmVersion } from '../../../support/helm.mjs';
 import { chart, helm, httpGet, isReady, kubectl, nodePods, run } from './kubectl.js';
 import { waitUntil } from './wait-until.js';
 
@@ -16,9 +17,12 @@ const valueFiles = [
 /** The registry under which build-images.sh has given the images to the cluster. */
 export const registry = process.env['STARLING_TEST_REGISTRY'] ?? 'localhost';
 
+/** The tag of the images stays the same between runs, so a machine must not reuse an image that it has pulled before. */
+export const registryValues = `image.registry=${registry}${registry === 'localhost' ? '' : ',image.pullPolicy=Always'}`;
+
 export const standardValues = [
   ...valueFiles.flatMap((file) => ['--values', file]),
-  ...(registry === 'localhost' ? [] : ['--set', `image.registry=${registry}`]),
+  ...(registry === 'localhost' ? [] : ['--set', registryValues]),
 ];
 
 /** `set` are assignments as `helm --set` takes them. */
@@ -39,8 +43,13 @@ export async function removeNamespace(namespace: string, waits = false): Promise
   await kubectl(['delete', 'namespace', namespace, '--ignore-not-found', `--wait=${waits}`, '--timeout=120s']);
 }
 
-export function install(namespace: string, set: readonly string[], from = chart): Promise<string> {
-  return helm(['install', release, from, '--namespace', namespace, ...standardValues, ...assignments(set)]);
+export function install(
+  namespace: string,
+  set: readonly string[],
+  from = chart,
+  version?: HelmVersion,
+): Promise<string> {
+  return helm(['install', release, from, '--namespace', namespace, ...standardValues, ...assignments(set)], version);
 }
 
 /** By default as the chart's README says it. */
