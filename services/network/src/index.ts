@@ -1,4 +1,4 @@
-/** What the node needs of the network. */
+/** What the node needs of the network. Other programs use the smaller door in library/. */
 export {
   type CertificateSource,
   checkNodeCertificates,
@@ -8,19 +8,14 @@ export {
   type SourceOptions,
 } from './certificates/certificate-source.js';
 export { clusterTagOf, makeCredential, verifyCredential } from './certificates/credential.js';
-export { startRenewal } from './certificates/renewal.js';
-export { RevocationFilter } from './certificates/revoked.js';
+export type { RevocationFilter } from './certificates/revoked.js';
 export { type Clock, createRandom, systemClock, systemScheduler, timerDelays } from './clock.js';
-export { AdvertisedAddress } from './discovery/advertised-address.js';
-export { openDiscovery, seedAddressesFile } from './discovery/discovery.js';
-export { PeerAddresses, peerAddressesFile } from './discovery/peer-addresses.js';
-export { Driver, type DriverOptions } from './driver/driver.js';
-export { zlibCompression } from './driver/zlib-compression.js';
-export { type Identity, openIdentity } from './identity/identity.js';
-export { createSignatureVerifier } from './identity/verify-signature.js';
-export { memoryFile, NetworkMemory } from './members/network-memory.js';
-export { StateFile } from './storage/state-file.js';
-export { openTransport } from './transport/dual-transport.js';
-export { probe, type ProbeOptions } from './transport/probes.js';
-export { loadQuicCertificateCheck } from './transport/quic-transport.js';
+export type { Driver } from './driver/driver.js';
 export { exitCodes, StartError, withListenErrors } from './errors.js';
+export { type Identity, openIdentity } from './identity/identity.js';
+export { type Application, Member, readSeeds } from './member.js';
+export { watchRetirementRequest } from './members/retirement.js';
+export { loadCertificateCheck, type SecuredParts, securedParts } from './secured-parts.js';
+export { networkSettingDefinitions, type NetworkSettings, readNetworkSettings } from './settings.js';
+export { StateFile } from './storage/state-file.js';
+export { probe, type ProbeOptions } from './transport/probes.js';

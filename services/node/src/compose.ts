@@ -9,17 +9,16 @@ import {
   openSystemProbes,
 } from '@starling/features/node';
 import { nodeFeatures } from '@starling/features/node-features';
-import { formatHostPort, parseSeeds } from '@starling/runtime';
-import { createRandom, openIdentity, StateFile, systemClock, systemScheduler } from '@starling/network';
+import { formatHostPort } from '@starling/runtime';
+import { createRandom, openIdentity, readSeeds, StateFile, systemClock, systemScheduler } from '@starling/network';
 import { blockFilesIn } from './block-files.js';
 import { DeprecatedFields } from './api/deprecated-fields.js';
-import { StartError, withListenErrors } from './errors.js';
+import { withListenErrors } from './errors.js';
 import { IncidentKeeper } from './incident-keeper.js';
 import type { Settings } from './settings.js';
 import { UnsavedFiles } from './unsaved-files.js';
 import type { NodeBase } from './wiring/base.js';
 import type { ProcessContext } from './wiring/resources.js';
-import { publishTrust, startCertificateRenewal } from './wiring/certificates.js';
 import { RunningFeatures } from './wiring/features.js';
 import { createGossip } from './wiring/gossip.js';
 import { openKubernetesApi, readNodeLabels } from './wiring/kubernetes.js';
@@ -97,8 +96,8 @@ export async function startNode(base: NodeBase): Promise<RunningNode> {
 
 async function startParts(base: NodeBase, unsaved: UnsavedFiles, onStop: (stop: Stop) => void): Promise<void> {
   const { settings, identity, version, clock, platform, log } = base;
-  const seeds = parseSeeds(settings.seeds);
-  if (!seeds.ok) throw new StartError(`STARLING_SEEDS: ${seeds.reason}`);
+  // A mistake in the seeds ends the start before the node waits for its certificate.
+  readSeeds(settings);
   const endpoint = new MetricsEndpoint(base);
   const metricsPort = await endpoint.open();
   onStop(() => metricsPort.close());
@@ -113,10 +112,9 @@ async function startParts(base: NodeBase, unsaved: UnsavedFiles, onStop: (stop: 
   );
   onStop(() => measuring.stop());
 
-  const { engine, driver, view, revoked, memory, restorePeers, setSeeds, kubernetes } = createGossip(base, {
+  const { member, engine, driver, view, revoked, memory, setSeeds, kubernetes } = createGossip(base, {
     certificates,
     labels: labels(),
-    seeds: seeds.value,
     sample: (nextInMs) => measuring.sampler.sample(nextInMs),
     onMessageCounted: (event) => endpoint.metrics.onEvent(event),
     onEvent: (event, now) => {
@@ -188,15 +186,9 @@ async function startParts(base: NodeBase, unsaved: UnsavedFiles, onStop: (stop: 
     checks: () => checks?.() ?? [],
   });
 
-  await memory.start();
-  const savePeers = await restorePeers();
-  // The driver starts last and stops first, so that nothing delays its leave messages.
-  await driver.start();
-  onStop(savePeers);
-  onStop(() => memory.stop());
-  onStop(() => driver.stop());
-  publishTrust(driver, certificates.current());
-  onStop(startCertificateRenewal(base, { certificates, engine, driver, api }));
+  // The member starts last and stops first, so that nothing delays its leave messages.
+  await member.start(() => api.reload());
+  onStop(() => member.stop());
   onStop(platform.watchRetirementRequest(base, () => driver.retireWithFarewell()));
   log.info(
     {

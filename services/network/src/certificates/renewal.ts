@@ -3,12 +3,13 @@
  * certificate-source.ts reads files that another program renews; request-source.ts requests a new leaf from cert-manager.
  */
 import type { TrustedRoots } from '@starling/runtime/certificates';
-import type { Log, Scheduler } from '@starling/runtime';
+import type { Scheduler } from '@starling/runtime';
+import type { NetworkLog } from '../log.js';
 import type { CertificateSource, NodeCertificates, RefreshResult } from './certificate-source.js';
 
 export interface RenewalOptions {
   readonly source: CertificateSource;
-  readonly log: Log;
+  readonly log: NetworkLog;
   readonly scheduler: Scheduler;
   readonly isIdle?: () => boolean;
   readonly onLeafRenewed: (certificates: NodeCertificates) => void;

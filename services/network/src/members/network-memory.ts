@@ -185,9 +185,14 @@ export class NetworkMemory {
     return this.#departures.has(id);
   }
 
+  /** Ends the periodic work without saving, so that a failed start leaves the file as it was. */
+  cancel(): void {
+    this.#tasks.cancelAll();
+  }
+
   /** Saves once more. Never rejects. */
   async stop(): Promise<void> {
-    this.#tasks.cancelAll();
+    this.cancel();
     await this.#save();
   }
 

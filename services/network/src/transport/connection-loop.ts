@@ -28,7 +28,7 @@ const packet = Buffer.alloc(transportLimits.payloadBytes);
 
 export interface ConnectionLoopOptions extends Pick<
   TransportOptions,
-  'cluster' | 'trustedUntilMs' | 'isRevoked' | 'listener'
+  'cluster' | 'trustedUntilMs' | 'isRevoked' | 'listener' | 'reclaimMemory'
 > {
   /** Oldest first. */
   readonly connections: ReadonlyMap<ConnectionId, QuicConnection>;
@@ -156,7 +156,11 @@ export class ConnectionLoop {
   #freeMemory(connection: QuicConnection): void {
     this.#options.count('connections_closed_memory');
     this.remove(connection);
-    requestCollection();
+    this.#reclaimMemory();
+  }
+
+  #reclaimMemory(): void {
+    (this.#options.reclaimMemory ?? requestCollection)();
   }
 
   /**
@@ -261,7 +265,7 @@ export class ConnectionLoop {
     this.#options.reportEnd(connection, phase);
     if (phase === 'open') return;
     this.#failedHandshakes += 1;
-    if (this.#failedHandshakes % transportLimits.collectAfterHandshakes === 0) requestCollection();
+    if (this.#failedHandshakes % transportLimits.collectAfterHandshakes === 0) this.#reclaimMemory();
   }
 
   /** `atMs` is on the clock of `performance.now()`. */

@@ -26,6 +26,8 @@ export interface TransportOptions {
   /** Whether an operator has revoked this leaf (DER). It only decides what an untrusted peer is told. */
   readonly isRevoked?: (leaf: Uint8Array | undefined) => boolean;
   readonly listener: TransportListener;
+  /** Has the memory of ended connections freed. By default, the transport forces a major collection (native-memory.ts). */
+  readonly reclaimMemory?: (() => void) | undefined;
   /** Numbers the connections, when two transports share a listener. */
   readonly nextId?: () => ConnectionId;
 }

@@ -6,7 +6,7 @@ import type { Settings } from '../settings.js';
 import { openRequestSource, type RequestSourceOptions } from './request-source.js';
 
 export type { CertificateSource, NodeCertificates } from '@starling/network';
-export { clusterTagOf, makeCredential, startRenewal, verifyCredential } from '@starling/network';
+export { clusterTagOf, makeCredential, verifyCredential } from '@starling/network';
 export { certificateFile } from './saved-certificate.js';
 export { submitRequest } from './request/submission.js';
 

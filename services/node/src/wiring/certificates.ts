@@ -1,18 +1,8 @@
-/** Gets the certificates of the node, and passes renewed ones to the parts that use them. */
+/** Gets the certificates of the node, from files or from cert-manager. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { OwnNode } from '@starling/features/node';
-import { encodeTrust, type Engine, kinds } from '@starling/gossip';
-import { type Driver, loadQuicCertificateCheck } from '@starling/network';
-import type { Api } from '../api/api.js';
-import {
-  certificateFile,
-  type CertificateSource,
-  type NodeCertificates,
-  openCertificateSource,
-  startRenewal,
-  submitRequest,
-} from '../certificates/certificates.js';
-import { StartError } from '../errors.js';
+import { type CertificateSource, loadCertificateCheck } from '@starling/network';
+import { certificateFile, openCertificateSource, submitRequest } from '../certificates/certificates.js';
 import type { NodeResources } from './resources.js';
 
 export interface OpenCertificates extends CertificateSource {
@@ -25,12 +15,7 @@ export async function openCertificates(
   onWaiting: (reason: string | null) => void,
 ): Promise<OpenCertificates> {
   const { settings, identity, log, stopping, kubernetesApi, random } = base;
-  const checkQuicCertificates = await loadQuicCertificateCheck().catch((error: Error) => {
-    if (settings.transport === 'quic') throw new StartError(error.message);
-    if (settings.transport === 'auto')
-      log.info({ reason: error.message }, 'Gossip uses TCP, because QUIC is not available');
-    return () => undefined;
-  });
+  const checkQuicCertificates = await loadCertificateCheck(settings, log);
   const { certificates } = settings;
   const hasAnchors = certificates.source === 'request' && certificates.anchors.length > 0;
   let obstacle: ReturnType<OpenCertificates['renewalObstacle']> = null;
@@ -56,42 +41,4 @@ export async function openCertificates(
     ...(hasAnchors && kubernetesApi !== null && { replaceAnchor: kubernetesApi.anchorReplacer(certificates) }),
   });
   return { ...source, renewalObstacle: () => obstacle };
-}
-
-interface RenewalDependencies {
-  readonly certificates: CertificateSource;
-  readonly engine: Engine;
-  readonly driver: Driver;
-  readonly api: Api;
-}
-
-/** Returns a function that stops the renewal. */
-export function startCertificateRenewal(
-  { log, scheduler }: NodeResources,
-  { certificates, engine, driver, api }: RenewalDependencies,
-): () => void {
-  return startRenewal({
-    source: certificates,
-    log,
-    scheduler,
-    isIdle: () => engine.isIdle(),
-    onLeafRenewed: ({ credential }) => {
-      driver.feed({ type: 'credential-renewed', credential });
-      api.reload();
-    },
-    onTrustChanged: () => {
-      driver.feed({ type: 'trust-changed' });
-      publishTrust(driver, certificates.current());
-      driver.transport?.recheckTrust();
-      api.reload();
-    },
-  });
-}
-
-/** Publishes which roots this node trusts, so that the network shows when a new root has reached every node. */
-export function publishTrust(driver: Driver, { roots }: NodeCertificates): void {
-  driver.feed({
-    type: 'records-submitted',
-    records: [{ kind: kinds.trust, payload: encodeTrust(roots.fingerprints) }],
-  });
 }

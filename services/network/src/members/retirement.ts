@@ -1,13 +1,13 @@
 /** `starling leave` creates a file in the data directory. It is no route of the API, so that only this machine can retire its node. */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Scheduler } from '@starling/features/node';
 import { limits } from '@starling/gossip';
-import type { Log } from '@starling/runtime';
+import type { Scheduler } from '@starling/runtime';
+import type { NetworkLog } from '../log.js';
 
 interface RetirementContext {
   readonly settings: { readonly dataDir: string };
-  readonly log: Log;
+  readonly log: NetworkLog;
   readonly scheduler: Scheduler;
   readonly stopProcess: () => void;
 }
@@ -21,7 +21,7 @@ export function watchRetirementRequest(
   // A watch on the directory would wake the node for each file that it saves, whereas this check shares the keep-alives' tick.
   const checks = scheduler.every(limits.tickMs, () => {
     if (!existsSync(path)) return;
-    log.info('This node is retired, and stops');
+    log.info({}, 'This node is retired, and stops');
     retire();
     stopProcess();
     rmSync(path, { force: true });

@@ -1,0 +1,254 @@
+/**
+ * One member of the network: the engine, the driver that runs it, discovery, and what the member remembers across restarts.
+ * A node and a program that embeds the network both start here. They differ in the application that they pass.
+ */
+import {
+  createEngine,
+  type Descriptor,
+  descriptorError,
+  encodeTrust,
+  type Engine,
+  type EngineConfig,
+  type EngineEvent,
+  kinds,
+  type Now,
+  type Random,
+  type SeedList,
+  type Address,
+} from '@starling/gossip';
+import {
+  AddressMemory,
+  parseSeeds,
+  type Seed,
+  type StoredFile,
+  type StoredFileOptions,
+  type TimerScheduler,
+} from '@starling/runtime';
+import type { CertificateSource } from './certificates/certificate-source.js';
+import { clusterTagOf } from './certificates/credential.js';
+import { startRenewal } from './certificates/renewal.js';
+import { RevocationFilter } from './certificates/revoked.js';
+import type { Clock } from './clock.js';
+import { AdvertisedAddress } from './discovery/advertised-address.js';
+import { type Discovery, openDiscovery, seedAddressesFile } from './discovery/discovery.js';
+import { PeerAddresses, peerAddressesFile } from './discovery/peer-addresses.js';
+import { Driver, type DriverOptions } from './driver/driver.js';
+import { zlibCompression } from './driver/zlib-compression.js';
+import { StartError } from './errors.js';
+import type { Identity } from './identity/identity.js';
+import type { NetworkLog } from './log.js';
+import { memoryFile, NetworkMemory, type NetworkMemoryOptions } from './members/network-memory.js';
+import type { SecuredParts } from './secured-parts.js';
+import type { NetworkSettings } from './settings.js';
+
+/** What a member takes from its process. A test replaces these parts, and so runs a member in virtual time. */
+export interface MemberResources {
+  readonly settings: NetworkSettings;
+  readonly identity: Identity;
+  readonly certificates: CertificateSource;
+  readonly securedParts: (revoked: RevocationFilter) => SecuredParts;
+  readonly storage: (file: StoredFileOptions) => StoredFile;
+  readonly clock: Clock;
+  readonly scheduler: TimerScheduler;
+  readonly random: Random;
+  readonly log: NetworkLog;
+  /** The member cannot continue, and must be stopped. */
+  readonly onFatalError: (error: Error) => void;
+}
+
+/** What runs on top of the network: the monitor, or the topics of the library. */
+export interface Application
+  extends
+    Pick<EngineConfig, 'understoodKinds' | 'kindRoles' | 'capabilities'>,
+    Pick<DriverOptions, 'sample' | 'onEvent'>,
+    Pick<NetworkMemoryOptions, 'nodes' | 'replacedOrRemoved' | 'longHistoryKinds'> {
+  /** How the member appears to the others, until the application publishes another descriptor. */
+  readonly descriptor: Pick<Descriptor, 'name' | 'version' | 'labels'>;
+  /** Returns addresses of members that the application knows beside the seeds. */
+  readonly additionalAddresses?: () => readonly Address[];
+}
+
+export class Member {
+  readonly engine: Engine;
+  /** Inputs for the driver wait until `start` has run. */
+  readonly driver: Driver;
+  readonly memory: NetworkMemory;
+  readonly revoked = new RevocationFilter();
+  readonly #resources: MemberResources;
+  readonly #application: Application;
+  readonly #discovery: Discovery;
+  readonly #peerAddresses: PeerAddresses;
+  readonly #advertised: AdvertisedAddress | null;
+  #stopRenewal: (() => void) | null = null;
+
+  /** @throws StartError */
+  constructor(resources: MemberResources, application: Application) {
+    const { settings, identity, storage, clock, scheduler, random, log, onFatalError } = resources;
+    const seeds = readSeeds(settings);
+    this.#resources = resources;
+    this.#application = application;
+    this.engine = createMemberEngine(resources, application);
+    this.memory = new NetworkMemory({
+      file: storage(memoryFile),
+      nodes: application.nodes,
+      replacedOrRemoved: application.replacedOrRemoved,
+      longHistoryKinds: application.longHistoryKinds,
+      bundlesOf: (id) => this.engine.bundlesOf(id),
+      feed: (input) => this.driver.feed(input),
+      sampleIntervalMs: settings.sampleIntervalMs,
+      scheduler,
+      onError: (error) => onFatalError(error as Error),
+      clock,
+      random,
+      log,
+    });
+    this.#discovery = openDiscovery(seeds, {
+      memory: new AddressMemory({ file: storage(seedAddressesFile) }),
+      additionalAddresses: () => application.additionalAddresses?.() ?? [],
+      onErrorChanged: (seed, error) =>
+        error === null
+          ? log.info({ seed }, 'A seed can be resolved again')
+          : log.warn({ seed }, `A seed cannot be resolved: ${error}`),
+    });
+    this.#peerAddresses = new PeerAddresses(storage(peerAddressesFile), clock);
+    this.revoked.onChange((revoked) => this.driver.feed({ type: 'revocations-changed', revoked }));
+    this.#advertised = settings.followsOwnAddress ? this.#followOwnAddress(seeds) : null;
+    this.driver = new Driver({
+      ...resources.securedParts(this.revoked),
+      persistIncarnation: identity.persistIncarnation,
+      engine: this.engine,
+      discover: (onFound) =>
+        this.#discovery.discover((addresses) => {
+          onFound(addresses);
+          void this.#advertised?.refresh();
+        }),
+      sample: application.sample,
+      clock,
+      scheduler,
+      random,
+      onEvent: (event, now) => this.#onEvent(event, now),
+      onFatalError,
+    });
+  }
+
+  /**
+   * Restores what the member remembers, opens its port, and dials the others.
+   * @param onCertificatesChanged called when the member has begun to use a renewed certificate or other roots
+   * @throws StartError
+   */
+  async start(onCertificatesChanged?: () => void): Promise<void> {
+    const { certificates, scheduler, log } = this.#resources;
+    try {
+      await this.memory.start();
+      await this.#restorePeers();
+      await this.driver.start();
+    } catch (error) {
+      this.memory.cancel();
+      throw error;
+    }
+    this.#publishTrust();
+    this.#stopRenewal = startRenewal({
+      source: certificates,
+      log,
+      scheduler,
+      isIdle: () => this.engine.isIdle(),
+      onLeafRenewed: ({ credential }) => {
+        this.driver.feed({ type: 'credential-renewed', credential });
+        onCertificatesChanged?.();
+      },
+      onTrustChanged: () => {
+        this.driver.feed({ type: 'trust-changed' });
+        this.#publishTrust();
+        this.driver.transport?.recheckTrust();
+        onCertificatesChanged?.();
+      },
+    });
+  }
+
+  /** Says farewell, closes the port, and saves what the member remembers. Call this only after a successful start. */
+  async stop(): Promise<void> {
+    this.#stopRenewal?.();
+    await this.driver.stop();
+    await this.memory.stop();
+    await this.#peerAddresses.save(this.engine.rememberedPeers());
+  }
+
+  /** Uses the signed seeds, and the seeds of the settings that are not retired (PROTOCOL 6.12). */
+  setSeeds(list: SeedList): void {
+    this.#discovery.setSeeds(list);
+    this.driver.feed({ type: 'seeds-replaced' });
+  }
+
+  hasSeeds(): boolean {
+    return this.#discovery.hasSeeds();
+  }
+
+  #onEvent(event: EngineEvent, now: Now): void {
+    this.#application.onEvent(event, now);
+    this.memory.onEvent(event);
+    if (event.type === 'peer-up') void this.#advertised?.refresh();
+    if (event.type === 'views-compared') this.#peerAddresses.update(this.engine.rememberedPeers());
+  }
+
+  #followOwnAddress(seeds: readonly Seed[]): AdvertisedAddress {
+    const { settings, log } = this.#resources;
+    return new AdvertisedAddress({
+      listen: settings.listen,
+      prefersIpv6: seeds.some((seed) => seed.type === 'address' && seed.address.startsWith('[')),
+      seeds: () => this.driver.discovered,
+      peers: () => this.engine.rememberedPeers().map(({ address }) => address),
+      onChanged: (address) => {
+        log.info({ address }, 'This node advertises the address from which it reaches the others');
+        this.driver.feed({ type: 'address-changed', address });
+      },
+    });
+  }
+
+  async #restorePeers(): Promise<void> {
+    const peers =
+      (await this.#peerAddresses.load()) ??
+      (await this.#discovery.peersOfEarlierRelease()).map((address) => ({ address, nodeId: null }));
+    this.driver.feed({ type: 'peers-restored', peers });
+  }
+
+  /** Publishes which roots this member trusts, so that the network shows when a new root has reached every member. */
+  #publishTrust(): void {
+    const payload = encodeTrust(this.#resources.certificates.current().roots.fingerprints);
+    this.driver.feed({ type: 'records-submitted', records: [{ kind: kinds.trust, payload }] });
+  }
+}
+
+/** @throws StartError */
+export function readSeeds(settings: NetworkSettings): readonly Seed[] {
+  const seeds = parseSeeds(settings.seeds);
+  if (!seeds.ok) throw new StartError(`STARLING_SEEDS: ${seeds.reason}`);
+  return seeds.value;
+}
+
+function createMemberEngine(
+  { settings, identity, certificates, random }: MemberResources,
+  application: Application,
+): Engine {
+  const { cluster, advertise, sampleIntervalMs, isIdleEnabled, connections } = settings;
+  const { understoodKinds = [], kindRoles = new Map(), capabilities = [] } = application;
+  const descriptor = { ...application.descriptor, metrics: [], slowMetrics: [] };
+  const error = descriptorError(descriptor);
+  if (error !== null) throw new StartError(`STARLING_NAME or STARLING_LABELS cannot be published: ${error}`);
+  return createEngine({
+    clusterTag: clusterTagOf(cluster),
+    self: identity.nodeId,
+    incarnation: identity.incarnation,
+    credential: certificates.current().credential,
+    descriptor,
+    understoodKinds: [kinds.trust, ...understoodKinds],
+    kindRoles,
+    capabilities,
+    advertise,
+    sampleIntervalMs,
+    isIdleEnabled,
+    connections,
+    compression: zlibCompression,
+    equalBytes: (a, b) => Buffer.compare(a, b) === 0,
+    random,
+  });
+}

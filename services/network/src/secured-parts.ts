@@ -1,0 +1,75 @@
+/** Connects the key and the certificates of a member to its transport, and to the checks of other members' records. */
+import { equalBytes } from '@starling/gossip';
+import type { TlsCertificates } from '@starling/runtime/certificates';
+import type { CertificateSource } from './certificates/certificate-source.js';
+import { clusterTagOf, verifyCredential } from './certificates/credential.js';
+import type { RevocationFilter } from './certificates/revoked.js';
+import type { DriverOptions } from './driver/driver.js';
+import { StartError, withListenErrors } from './errors.js';
+import type { Identity } from './identity/identity.js';
+import { createSignatureVerifier } from './identity/verify-signature.js';
+import type { NetworkLog } from './log.js';
+import type { NetworkSettings } from './settings.js';
+import { openTransport } from './transport/dual-transport.js';
+import { loadQuicCertificateCheck } from './transport/quic-transport.js';
+import type { TransportOptions } from './transport/transport.js';
+
+/** The parts of the driver that need the key of the node or its certificates. */
+export type SecuredParts = Pick<DriverOptions, 'openTransport' | 'sign' | 'verifySignature' | 'verifyCredential'>;
+
+export interface SecuredBase extends Pick<TransportOptions, 'reclaimMemory'> {
+  readonly settings: NetworkSettings;
+  readonly identity: Identity;
+}
+
+/** Uses the real sockets, the real key, and real checks of signatures and certificates. */
+export function securedParts(
+  { settings, identity, reclaimMemory }: SecuredBase,
+  certificates: CertificateSource,
+  revoked: RevocationFilter,
+): SecuredParts {
+  const { cluster, listen } = settings;
+  const clusterTag = clusterTagOf(cluster);
+  return {
+    openTransport: (listener) =>
+      withListenErrors('STARLING_LISTEN', listen, () =>
+        openTransport(
+          {
+            ...listen,
+            cluster,
+            certificates: certificates.current,
+            trustedUntilMs: (chain) =>
+              revoked.hasLeaf(chain[0]) ? null : certificates.current().roots.trustedUntilMs(chain),
+            isRevoked: (leaf) => revoked.hasLeaf(leaf),
+            listener,
+            reclaimMemory,
+          },
+          settings.transport,
+        ),
+      ),
+    sign: identity.sign,
+    verifySignature: createSignatureVerifier(),
+    verifyCredential: (credential, wallMs) => {
+      const { roots, isShared, credential: own, notAfterMs } = certificates.current();
+      // The own credential names only this node, and never expires for this node (PROTOCOL 5.7).
+      const atMs = equalBytes(credential, own) ? Math.min(wallMs, notAfterMs) : wallMs;
+      return verifyCredential(credential, { roots, cluster, clusterTag, acceptsShared: isShared, wallMs: atMs });
+    },
+  };
+}
+
+/**
+ * Returns a function that throws if the QUIC library refuses the certificates. Without that library, the function accepts all.
+ * @throws StartError if the settings demand QUIC, and the library cannot be loaded
+ */
+export function loadCertificateCheck(
+  settings: NetworkSettings,
+  log: NetworkLog,
+): Promise<(certificates: TlsCertificates) => void> {
+  return loadQuicCertificateCheck().catch((error: Error) => {
+    if (settings.transport === 'quic') throw new StartError(error.message);
+    if (settings.transport === 'auto')
+      log.info({ reason: error.message }, 'Gossip uses TCP, because QUIC is not available');
+    return () => undefined;
+  });
+}
