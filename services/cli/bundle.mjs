@@ -12,6 +12,7 @@
 import { copyFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'vite';
+import { bundleLibrary } from './bundle-library.mjs';
 import { buildCodeCache } from './code-cache.mjs';
 import { root } from './setup.mjs';
 
@@ -30,6 +31,10 @@ for (const service of process.argv.slice(2)) {
   const folder = join(root, 'services', service);
   const dist = join(folder, 'dist');
   removeBundle(dist);
+  if (service === 'network') {
+    await bundleLibrary(dist);
+    continue;
+  }
   await buildChunks(join(folder, 'src', 'main.ts'), dist);
   copyFileSync(join(import.meta.dirname, 'bundle-loader.cjs'), join(dist, 'bundle.cjs'));
   buildCodeCache(process.execPath, dist);

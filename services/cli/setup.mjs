@@ -52,8 +52,14 @@ export function requireBuild() {
 /** Bundles the programs whose sources have changed. */
 export function requireBundles() {
   const script = 'services/cli/bundle.mjs';
-  const stale = ['node', 'gateway', 'cli'].filter((name) => {
-    const sources = [...sourcesOf(`services/${name}`), script, 'services/cli/bundle-loader.cjs', 'package-lock.json'];
+  const stale = ['node', 'gateway', 'cli', 'network'].filter((name) => {
+    const sources = [
+      ...sourcesOf(`services/${name}`),
+      script,
+      'services/cli/bundle-loader.cjs',
+      'services/cli/bundle-library.mjs',
+      'package-lock.json',
+    ];
     return !isNewerThan(join(root, 'services', name, 'dist', 'bundle.js'), sources);
   });
   if (stale.length > 0) step(`Bundling ${stale.join(', ')}`, process.execPath, [join(root, script), ...stale]);

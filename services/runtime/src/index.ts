@@ -23,6 +23,7 @@ export {
   suggestName,
   variableOf,
 } from './settings.js';
+export * from './settings-file.js';
 export { followStalls, type LostTime, StallMeter } from './stall-meter.js';
 export * from './state.js';
 export type * from './stored-file.js';

@@ -1,25 +1,21 @@
 /** Files with one `NAME=value` per line, as systemd reads them with `EnvironmentFile`. */
-import { garbledReason, isGarbled, readVariable } from '@starling/runtime';
+import {
+  assignment,
+  garbledReason,
+  isGarbled,
+  readSettingsFile,
+  readVariable,
+  type Variables,
+} from '@starling/runtime';
 import { CommandError } from '../usage.js';
 
-export type Variables = Readonly<Record<string, string>>;
-
-const assignment = /^\s*([A-Za-z_]\w*)\s*=(.*)$/;
+export type { Variables };
 
 /** Errors never quote a line, which may contain a secret. @throws CommandError */
 export function parseSettingsFile(text: string, path: string): Variables {
-  const variables: Record<string, string> = {};
-  for (const [index, line] of text.split('\n').entries()) {
-    if (/^\s*(?:[#;]|$)/.test(line)) continue;
-    const [, name, value = ''] = assignment.exec(line) ?? [];
-    // systemd reads this file too, and skips a line with "export".
-    const advice = /^\s*export\s/.test(line) ? ', without "export"' : '';
-    if (name === undefined) throw new CommandError(`${path}, line ${index + 1}: expected NAME=value${advice}.`);
-    const read = readVariable(value);
-    if (!read.ok) throw new CommandError(`${path}, line ${index + 1}: ${read.reason}.`);
-    variables[name] = read.value;
-  }
-  return variables;
+  const variables = readSettingsFile(text, path);
+  if (!variables.ok) throw new CommandError(variables.reason);
+  return variables.value;
 }
 
 /** Describes each line that is garbled or that a later line overrides. The values are left out, since they may be secrets. */

@@ -25,6 +25,7 @@ export * from './descriptor.js';
 export * from './entries.js';
 export * from './exchange.js';
 export * from './farewell.js';
+export * from './member-mode.js';
 export type * from './message.js';
 export * from './node-lists.js';
 export { Reader } from './reader.js';
@@ -48,6 +49,7 @@ export {
 export * from './seed-list.js';
 export * from './signature.js';
 export * from './spiffe-id.js';
+export * from './topics.js';
 export * from './trust.js';
 export { encodeUtf8, truncateText } from './utf8.js';
 export * from './watched.js';

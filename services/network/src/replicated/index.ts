@@ -4,3 +4,4 @@ export * from './entry-set.js';
 export * from './operator-keys.js';
 export * from './repeaters.js';
 export * from './replica.js';
+export * from './revocations.js';

@@ -12,13 +12,13 @@ const pausePerDuration = 4;
  * Returns a function that calls `collect` soon. Calls are merged, so that collections take at most a fifth of the time:
  * strangers who abandon handshakes cause them.
  */
-export function limitCollections(collect: () => void): () => void {
+export function limitCollections(collect: () => void, minPauseMs: number = 0): () => void {
   let state: 'idle' | 'requested' | 'pausing' = 'idle';
   const run = () => {
     state = 'pausing';
     const startMs = performance.now();
     collect();
-    const pauseMs = pausePerDuration * (performance.now() - startMs);
+    const pauseMs = Math.max(minPauseMs, pausePerDuration * (performance.now() - startMs));
     setTimeout(() => {
       if (state === 'requested') run();
       else state = 'idle';
@@ -41,6 +41,19 @@ export const requestCollection = limitCollections(() => {
   }
   collectGarbage();
 });
+
+/** V8 begins a major collection when the memory outside its heap has grown by 64 MiB. */
+const externalPressureBytes = 72 * 2 ** 20;
+const minInvitationPauseMs = 1_000;
+
+/**
+ * Makes V8 begin an incremental major collection, in a process whose flags belong to another program. The buffer is never
+ * written, so it takes no physical memory.
+ */
+export const inviteCollection = limitCollections(
+  () => Buffer.allocUnsafeSlow(externalPressureBytes),
+  minInvitationPauseMs,
+);
 
 /** Resident size of this process, bytes; 0 on a Linux without /proc, where it is unknown. */
 export function residentBytes(): number {

@@ -1,0 +1,49 @@
+/** The types of `starling-telemetry/network`. They are published, so this file imports nothing. */
+
+export interface NetworkOptions {
+  /** The folder that `starling join --dir` has written. It has the certificate, the roots, the seeds and the identity. */
+  readonly dir: string;
+  /** The address for gossip, UDP and TCP, such as `0.0.0.0:9740`. By default, `STARLING_LISTEN` in the folder's `node.env`. */
+  readonly listen?: string | undefined;
+  /**
+   * Gets what goes wrong while the network runs, such as an error of a listener, a seed that cannot be resolved, or the
+   * revocation of this member. The library writes no output, so these errors are lost without this option.
+   */
+  readonly onError?: ((error: Error) => void) | undefined;
+}
+
+export interface Member {
+  /** The member's Ed25519 public key in hexadecimal. It stays the same across restarts. */
+  readonly id: string;
+  /** The name that the member has given itself. Only the id is certain to be unique. */
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  /** `suspect` is overdue, `failed` has fallen silent, and `left` has stopped on purpose. */
+  readonly state: 'alive' | 'suspect' | 'failed' | 'left';
+}
+
+export interface Message {
+  /** The member that has signed the value. */
+  readonly origin: Member;
+  readonly value: Uint8Array;
+}
+
+export interface Network {
+  /** The id of this member. */
+  readonly id: string;
+  /**
+   * Replaces this member's value of a topic. The promise resolves when the value is accepted, and not when it has arrived.
+   * A member sends at most once a second, and then only the newest value of each topic. The promise rejects if the topic or
+   * the value exceeds a limit, or if the network has stopped.
+   */
+  readonly publish: (topic: string, value: Uint8Array) => Promise<void>;
+  /**
+   * Calls the listener with each member's present value of a topic, including this member's, and then with each newer
+   * value. Returns the function that ends the subscription.
+   */
+  readonly subscribe: (topic: string, listener: (message: Message) => unknown) => () => void;
+  /** Returns the members that this member knows, including itself. */
+  readonly members: () => Member[];
+  /** Sends the last values and a farewell, closes the port, and releases the folder. */
+  readonly stop: () => Promise<void>;
+}

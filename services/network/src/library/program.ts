@@ -1,0 +1,97 @@
+/** The application of a program that embeds the network: topics and members, on the resources that the caller passes. */
+import { setImmediate } from 'node:timers/promises';
+import { type EngineEvent, modeLabel, topicsKind } from '@starling/gossip';
+import { TaskGroup } from '@starling/runtime';
+import { Member, type MemberResources } from '../member.js';
+import { MemberList } from '../members/member-list.js';
+import type { Network } from './api.js';
+import { followOperatorLists, operatorListKinds } from './operator-lists.js';
+import { OwnTopics } from './own-topics.js';
+import { Subscriptions } from './subscriptions.js';
+
+export interface ProgramOptions {
+  /** The release of Starling. */
+  readonly version: string;
+  readonly operatorKeys: readonly string[];
+  /** Must not throw. */
+  readonly onError: (error: Error) => void;
+}
+
+export interface RunningProgram extends Network {
+  /** Makes the farewell say that this member will not return. */
+  readonly retire: () => void;
+}
+
+/** @throws StartError */
+export async function startProgram(resources: MemberResources, options: ProgramOptions): Promise<RunningProgram> {
+  const { settings, identity, clock } = resources;
+  const { version, operatorKeys, onError } = options;
+  const scheduler = new TaskGroup(resources.scheduler, (error) => onError(error as Error));
+  const members = new MemberList((id) => member.engine.bundlesOf(id));
+  const subscriptions = new Subscriptions({ members, scheduler, onError });
+  const member: Member = new Member(resources, {
+    descriptor: { name: settings.name, version, labels: { ...settings.labels, [modeLabel]: 'library' } },
+    understoodKinds: [topicsKind, ...operatorListKinds],
+    // A sample without values is the heartbeat of this member.
+    sample: () => [{ type: 'sampled', values: [] }],
+    nodes: () => members.states().filter(({ id }) => id !== identity.nodeId && !members.isRetired(id)),
+    replacedOrRemoved: () => [],
+    onEvent: (event) => {
+      members.onEvent(event);
+      if (event.type === 'member-forgotten') subscriptions.forget(event.origin);
+      reportConflict(event, onError);
+    },
+  });
+  member.revoked.onChange(() => {
+    if (member.revoked.hasNode(identity.nodeId)) onError(new Error(revokedText));
+  });
+  const ownTopics = new OwnTopics({
+    clock,
+    scheduler,
+    send: (payload) =>
+      member.driver.feed({ type: 'records-submitted', records: [{ kind: topicsKind, payload, isUrgent: true }] }),
+  });
+  const saveLists = await followOperatorLists({ ...resources, scheduler, operatorKeys, member, members });
+  await member.start().catch((error: unknown) => {
+    scheduler.cancelAll();
+    throw error;
+  });
+
+  let stopping: Promise<void> | null = null;
+  const stop = async (): Promise<void> => {
+    subscriptions.clear();
+    ownTopics.flush();
+    await member.stop();
+    scheduler.cancelAll();
+    await saveLists();
+  };
+  const requireRunning = (): void => {
+    if (stopping !== null) throw new Error('The network has stopped.');
+  };
+  return {
+    id: identity.nodeId,
+    publish: async (topic, value) => {
+      requireRunning();
+      ownTopics.set(topic, value);
+      // Without this turn of the event loop, a program that publishes in a loop would starve the network.
+      await setImmediate();
+    },
+    subscribe: (topic, listener) => {
+      requireRunning();
+      return subscriptions.add(topic, listener);
+    },
+    members: () => members.states().flatMap(({ id }) => members.get(id) ?? []),
+    retire: () => member.driver.retireWithFarewell(),
+    stop: () => (stopping ??= stop()),
+  };
+}
+
+const revokedText =
+  'This member is revoked, and no other member accepts it. To return, it needs "starling leave" and a new invitation.';
+
+function reportConflict(event: EngineEvent, onError: ProgramOptions['onError']): void {
+  if (event.type === 'own-identity-conflict' && !event.repeated)
+    onError(
+      new Error('Another process has used the key of this member. The folder was copied, or restored from a backup.'),
+    );
+}
