@@ -2,16 +2,9 @@
 import { fromHex } from '@starling/gossip/format';
 import type { RecordKind } from '../records/record-kind.js';
 
-export {
-  formatState,
-  openState,
-  parseState,
-  type State,
-  type StateDeclaration,
-  stored,
-  type StoredFile,
-  type StoredFileOptions,
-} from '@starling/runtime';
+export type { StoredFile, StoredFileOptions } from '@starling/runtime';
+// The web UI reaches this file, so it must not load the whole runtime.
+export * from '@starling/runtime/state';
 
 /** A feature's part in handing a state on to other nodes (replicated/handover.ts). */
 export interface Heir<Value> {
