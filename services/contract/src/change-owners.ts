@@ -3,6 +3,7 @@
  * share this rule. Owners and paths are the ids of subjects of the graph, such as `unit/NODE/container shop/web`.
  */
 import type { Change } from './routes/changes.js';
+import { decodeContainer } from './units.js';
 
 /** The types of changes whose subject is a path. */
 export const fileChangeTypes: readonly string[] = ['edited', 'touched', 'folder-changed', 'linked'];
@@ -37,16 +38,23 @@ export function isOfOtherApplication(
   return hasUnit || mayBeBorrowed ? owners.some(servesSite) : true;
 }
 
-function isContainer(id: string): boolean {
-  return /^unit\/[^/]*\/container /.test(id);
+/** Returns the machine of a subject that is a container, and the container's Compose project if it may have a project. */
+function containerOf(id: string): { node: string; project: string | undefined; isCut: boolean } | undefined {
+  const [, node = '', unit = ''] = /^unit\/([^/]*)\/(.*)/.exec(id) ?? [];
+  const container = decodeContainer(unit);
+  if (container === undefined) return undefined;
+  const { project, service, cutProject } = container;
+  return { node, project: cutProject ?? (service && project), isCut: cutProject !== undefined };
 }
 
-function isSameProject(first: string, second: string): boolean {
-  const partsOf = (id: string): string[] => /^(unit\/[^/]*\/container )([^/~]+)([/~])/.exec(id)?.slice(1) ?? [];
-  const [machine, project = '', end] = partsOf(first);
-  const [otherMachine, otherProject = '', otherEnd] = partsOf(second);
-  const length = end === '~' || otherEnd === '~' ? keptProjectLength : Infinity;
-  return (
-    machine !== undefined && machine === otherMachine && project.slice(0, length) === otherProject.slice(0, length)
-  );
+function isContainer(id: string): boolean {
+  return containerOf(id) !== undefined;
+}
+
+function isSameProject(firstId: string, secondId: string): boolean {
+  const first = containerOf(firstId);
+  const second = containerOf(secondId);
+  if (first?.project === undefined || second?.project === undefined || first.node !== second.node) return false;
+  const length = first.isCut || second.isCut ? keptProjectLength : Infinity;
+  return first.project.slice(0, length) === second.project.slice(0, length);
 }

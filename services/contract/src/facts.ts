@@ -3,6 +3,7 @@
  * reads both only through this file, so that the compiler checks each name and each value.
  */
 import type { Finding } from './types.js';
+import { decodeOwner } from './units.js';
 
 export interface Facts {
   /** The series that a rule has evaluated, with its attributes. */
@@ -107,5 +108,5 @@ export function startMsOf({ since }: { readonly since?: string | null | undefine
 
 /** Returns false for the fact `service` of a port whose owner is unknown, or is known only as a user. */
 export function isServiceName(owner: string): boolean {
-  return owner !== '' && !owner.startsWith('user ');
+  return owner !== '' && decodeOwner(owner).user === undefined;
 }

@@ -6,6 +6,7 @@ import { declarerOf } from './declarer.js';
 import { factsOf } from './facts.js';
 import type { GraphResponse } from './routes/graph.js';
 import type { Finding } from './types.js';
+import { decodeContainer } from './units.js';
 
 export interface FirstCommand {
   readonly command: string;
@@ -70,7 +71,7 @@ export function firstCommandOf(
   const logOf = (unit: string): FirstCommand | null => {
     // A machine counts the failed units that it does not name in the series `others`.
     if (unit === 'others') return on(machine, 'systemctl --failed');
-    const [, container, service] = /^container ([^\s/]+)(?:\/(\S+))?/.exec(unit) ?? [];
+    const { project: container, service } = decodeContainer(unit) ?? {};
     if (container === undefined) return on(machine, `journalctl -u ${unit} ${span}`, unit);
     const options = minute === null ? '-n 50' : `--since ${minute}:00Z`;
     // A task of Swarm has the name of its service and a slot.

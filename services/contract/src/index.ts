@@ -37,6 +37,7 @@ export * from './summary-text.js';
 export * from './tcp-reasons.js';
 export * from './time-span.js';
 export * from './times.js';
+export * from './units.js';
 export * from './versions.js';
 export * from './zones.js';
 export { differenceTexts, disagreementText, fallbackText } from './viewpoints.js';

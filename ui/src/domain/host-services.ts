@@ -1,5 +1,5 @@
 /** Turns the record `services` of a host into the rows of its table. */
-import { type Finding, printable } from '@starling/contract';
+import { decodeUnit, type Finding, printable } from '@starling/contract';
 import { cpuText, memoryText } from './service-rows.js';
 import type { Severity } from './timeline.js';
 
@@ -50,7 +50,7 @@ export function hostServiceRows(
     const { unit, state, image, restarts, cpu, memoryBytes } = service;
     return {
       unit,
-      name: printable(unit.replace(/^container /, '')),
+      name: printable(decodeUnit(unit).name),
       service: subjectOf(service),
       state,
       severity: findingOf(service)?.severity ?? stateSeverities[state] ?? 'info',

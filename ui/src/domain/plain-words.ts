@@ -1,9 +1,9 @@
 /** Words for the first screens, written from facts, for a reader who does not know Starling's terms. */
-import { type Finding, type IncidentRow, type RowOptions, rowsOfIncident } from '@starling/contract';
+import { decodeOwner, type Finding, type IncidentRow, type RowOptions, rowsOfIncident } from '@starling/contract';
 
 /** Returns the program behind a port. The bare number of a user, as in `user 64741`, tells a reader nothing. */
 export function plainOwnerOf(owner: string): string {
-  return /^user \d+$/.test(owner) ? '' : owner;
+  return /^\d+$/.test(decodeOwner(owner).user ?? '') ? '' : owner;
 }
 
 /** Returns the rows of findings that are shown together. A hint has no findings, and so no rows. */

@@ -2,7 +2,14 @@
  * Joins the subjects of the graph into services, as people know them. A port belongs to its unit, and a Kubernetes Service
  * to its only workload. The id of one subject stands for each service.
  */
-import { describeSubject, type GraphResponse, groupBy, printable } from '@starling/contract';
+import {
+  decodeContainer,
+  decodeUnit,
+  describeSubject,
+  type GraphResponse,
+  groupBy,
+  printable,
+} from '@starling/contract';
 import { parseSubject, subjectId } from '@starling/features';
 
 export type Graph = Pick<GraphResponse, 'subjects' | 'edges'>;
@@ -10,7 +17,8 @@ export type Edge = Graph['edges'][number];
 
 /** Returns the name by which people know a systemd unit or a container. */
 export function serviceNameOf(unit: string): string {
-  return unit.replace(/^container (?![0-9a-f]{12})|\.service$/, '');
+  const container = decodeContainer(unit);
+  return container !== undefined && container.id === undefined ? decodeUnit(unit).name : unit.replace(/\.service$/, '');
 }
 
 export class ServiceGraph {

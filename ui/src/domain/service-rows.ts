@@ -2,6 +2,7 @@
 import {
   type CheckInfo,
   compareNames,
+  decodeUnit,
   describePredicate,
   type Finding,
   groupBy,
@@ -143,10 +144,11 @@ export function serviceRowsOf(sources: ServiceSources): ServiceRow[] {
 
 /** Returns true for a container or a unit of Starling itself that works, which the list hides at first. */
 export function isOwnService({ id, tone }: ServiceRow): boolean {
+  const subject = parseSubject(id);
+  const { type, name } = decodeUnit(subject.name);
+  const ownName = type === 'container' ? /^starling(?:\/|-admin-run-)/ : /^starling(?:-gateway)?\.service$/;
   return (
-    /^unit\/\w+\/(container starling(\/|-admin-run-)|starling(-gateway)?\.service$)/.test(id) &&
-    tone !== 'critical' &&
-    tone !== 'warning'
+    subject.type === 'unit' && subject.node !== '' && ownName.test(name) && tone !== 'critical' && tone !== 'warning'
   );
 }
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The present state of one service, with what it runs and what it uses. A fact that is unknown has no tile. */
 import { computed } from 'vue';
-import { printable } from '@starling/contract';
+import { decodeUnit, printable } from '@starling/contract';
 import { parseSubject } from '@starling/features';
 import { formatCount } from '../../domain/format.js';
 import { cpuText, memoryText, type ServiceRow } from '../../domain/service-rows.js';
@@ -14,7 +14,7 @@ const facts = computed(() => {
   const { type, name } = parseSubject(id);
   return Object.entries({
     Image: printable(image),
-    Unit: type === 'unit' && !name.startsWith('container ') ? printable(name) : '',
+    Unit: type === 'unit' && decodeUnit(name).type !== 'container' ? printable(name) : '',
     'Automatic restarts': typeof restarts === 'number' ? formatCount(restarts) : '',
     CPU: cpuText(cpuCores),
     Memory: memoryText(memoryBytes),

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The page of one service: a check, a port, a unit, a container or a workload. The component is created anew for each. */
 import { computed } from 'vue';
-import { allWorkloadsOf, type Finding, printable, titleOf } from '@starling/contract';
+import { allWorkloadsOf, decodeUnit, type Finding, printable, titleOf } from '@starling/contract';
 import { serviceOfRule } from '@starling/features';
 import { isCheckOf } from '../../domain/check-rows.js';
 import { serviceNameOf } from '../../domain/service-graph.js';
@@ -137,7 +137,7 @@ const bands = computed(() => {
 /** A container has its own files and packages, so the changes of its host are folded away. */
 const changes = computed(() => {
   const all = [...(past.value?.changes ?? [])].reverse();
-  const isInContainer = [ownName, ...namesOf('unit')].some((unit) => unit.startsWith('container '));
+  const isInContainer = [ownName, ...namesOf('unit')].some((unit) => decodeUnit(unit).type === 'container');
   const ofHost = isInContainer ? all.filter((change) => change.owners === undefined && change.type !== 'mark') : [];
   return { ofHost, own: all.filter((change) => !ofHost.includes(change)) };
 });

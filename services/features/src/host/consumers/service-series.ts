@@ -2,11 +2,12 @@
  * Turns the scan of the workloads into the series of CPU and memory of each service. A series has the name of a service or
  * a workload, and not of a pod or a container id, so its chart continues across a rollout.
  */
+import { decodeContainer, decodeUnit } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/runtime/http';
 import type { ReplicaValue, SeriesMetric, SeriesReading } from '../../core/series.js';
 import { workloadOfPod } from '../../platform/kubernetes/pod-names.js';
 import type { ListedContainer } from '../../platform/machine/engine-api.js';
-import { isContainerUnit, purposeOf, serviceNameOf } from '../../platform/machine/unit-names.js';
+import { purposeOf, serviceNameOf } from '../../platform/machine/unit-names.js';
 import type { ServiceUsage } from './scanner.js';
 
 const cpuMetric = 'starling.service.cpu.time';
@@ -20,9 +21,10 @@ interface ServiceMetrics {
 
 /** Returns the lasting name of a workload of the scan, or null for a pod without a name, as of another node on this kernel. */
 export function lastingNameOf(workload: string): string | null {
-  if (workload.startsWith('pod ')) return null;
-  if (/^container [0-9a-f]{12}\b/.test(workload)) return 'unnamed containers';
-  if (isContainerUnit(workload) || workload.startsWith('guest ')) return serviceNameOf(workload);
+  const { type } = decodeUnit(workload);
+  if (type === 'pod') return null;
+  if (decodeContainer(workload)?.isUnnamed === true) return 'unnamed containers';
+  if (type === 'container' || type === 'guest') return serviceNameOf(workload);
   if (workload.includes('/')) return workloadOfPod(workload);
   return purposeOf(workload) === 'command' ? 'transient units' : serviceNameOf(workload);
 }

@@ -3,7 +3,7 @@
  * the helpers: Podman's `conmon` has its container's name, and `docker-proxy` has a port and its container's address.
  */
 import type { Files } from './files.js';
-import { publicUnitName } from './unit-names.js';
+import { isContainerUnit, publicUnitName } from './unit-names.js';
 
 /** The fields of a workload (workloads.ts) by which a container is recognized. */
 type Workload = Readonly<Record<'name' | 'path' | 'pathName' | 'directory', string>>;
@@ -38,7 +38,7 @@ export class PublishedPorts {
       return text;
     };
     this.#files = { ...files, read };
-    this.#containers = workloads.filter(({ pathName }) => pathName.startsWith('container '));
+    this.#containers = workloads.filter(({ pathName }) => isContainerUnit(pathName));
   }
 
   /** Returns the name of the container that a cgroup belongs to. A container on the host's network opens its own ports. */

@@ -2,6 +2,7 @@
  * Finds the unit, program or user that owns a listening port. On recent kernels, `ss` shows a socket's cgroup to
  * everybody, but its program only to root and to the socket's owner. The socket's user id is always known.
  */
+import { withProgramFirst } from '@starling/contract';
 import { PublishedPorts } from './container-names.js';
 import type { ListedContainer } from './engine-api.js';
 import type { Files } from './files.js';
@@ -161,7 +162,7 @@ function nameOwner(
   if (container === undefined)
     return tellingProgram ?? (unit === undefined ? program : serviceNameOf(publicUnitName(unit)));
   const isListed = containers.some((other) => other.unit === container);
-  return isListed ? serviceNameOf(container) : container.replace(/^(.+) \((.+)\)$/, '$2 in $1');
+  return isListed ? serviceNameOf(container) : withProgramFirst(container);
 }
 
 function describeOwner(

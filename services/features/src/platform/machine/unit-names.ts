@@ -1,4 +1,5 @@
 /** Tells from its name what a systemd unit is for, and removes addresses from the name. */
+import { decodeContainer, decodeUnit, withProgramFirst } from '@starling/contract';
 import { withoutAddresses } from '../foreign-text/addresses.js';
 
 /**
@@ -29,7 +30,7 @@ export function publicUnitName(unit: string): string {
 
 /** A container is a unit of the graph too. Its name, such as `container shop/db`, cannot be the name of a systemd unit. */
 export function isContainerUnit(unit: string): boolean {
-  return unit.startsWith('container ');
+  return decodeUnit(unit).type === 'container';
 }
 
 /** Records have 48 bytes for a unit. A longer name loses its middle, because services and replicas differ at the end. */
@@ -44,13 +45,12 @@ export function workloadUnitOf(workload: string): string {
 }
 
 export function isWorkloadUnit(unit: string): boolean {
-  return unit.startsWith('workload ');
+  return decodeUnit(unit).type === 'workload';
 }
 
 /** Returns the name by which people know the service of a unit, such as `postgresql` or `shop/db`. */
 export function serviceNameOf(unit: string): string {
-  // A container without a known name has its id, and perhaps its program.
-  if (/^container [0-9a-f]{12}\b/.test(unit)) return unit.replace(/^(.+) \((.+)\)$/, '$2 in $1');
-  if (isContainerUnit(unit)) return unit.slice('container '.length);
-  return unit.replace(/\.(?:service|socket)$/, '');
+  const { type, name } = decodeUnit(unit);
+  if (type !== 'container') return unit.replace(/\.(?:service|socket)$/, '');
+  return decodeContainer(unit)?.isUnnamed === true ? withProgramFirst(unit) : name;
 }

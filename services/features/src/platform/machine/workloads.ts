@@ -1,9 +1,10 @@
 /** Finds the control groups that stand for a pod, a container or a systemd service, and names them. */
+import { decodeContainer } from '@starling/contract';
 import type { ContainerEngine } from './container-engine.js';
 import { nameContainer } from './container-names.js';
 import { orUnknown } from './errors.js';
 import type { Files } from './files.js';
-import { isContainerUnit, publicUnitName } from './unit-names.js';
+import { publicUnitName } from './unit-names.js';
 
 interface Identity {
   readonly name: string;
@@ -139,8 +140,9 @@ export class WorkloadScanner {
   }
 
   #nameOf({ path, name }: Group, directory: string): string {
-    if (!isContainerUnit(name)) return publicUnitName(name);
-    const unit = this.#engine.unitOf(name.slice(-shortIdDigits));
+    const id = decodeContainer(name)?.id;
+    if (id === undefined) return publicUnitName(name);
+    const unit = this.#engine.unitOf(id);
     if (unit !== undefined) return unit;
     const knownName = this.#previous.get(path)?.name ?? name;
     return knownName === name ? (nameContainer(this.#files, directory, name) ?? name) : knownName;

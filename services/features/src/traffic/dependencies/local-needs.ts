@@ -2,7 +2,7 @@
  * Gives the ports of a machine their possible needs: the local services of that machine (local-services.ts). Such an edge is
  * only assumed, so a local service explains a failed check only if a fault of that service began together with the failure.
  */
-import { happened } from '@starling/contract';
+import { decodeOwner, happened } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { type Need, subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
@@ -50,7 +50,7 @@ export function hasPortlessService({ record }: FinderView, node: NodeId): boolea
 
 /** A container has its own sockets, so the programs of its host are not that container. */
 export function isContainerOwner(owner: string): boolean {
-  return /\bcontainer\b|\//.test(owner);
+  return decodeOwner(owner).isContainer;
 }
 
 /** Nobody knows who uses a local service, so its end can only explain other findings. */

@@ -3,6 +3,7 @@
  * colours of a deployment. A wrong pool would call an outage harmless, so two servers that name different programs are
  * never one pool, unless the client was seen to move from the first server to the second.
  */
+import { decodeOwner } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../../core/finder.js';
 import { serviceNameOf } from '../../platform/machine/unit-names.js';
@@ -190,9 +191,8 @@ function areAlternatives(a: Member, b: Member, balances: boolean, moves: readonl
 
 /** Returns the name of a port's owner without what tells its replicas apart. The name is empty if only the user is known. */
 function programOf(owner: string): string {
-  return owner
-    .replace(/^user .*|container [0-9a-f]{12}/, '')
-    .replace(/[^a-z]+/g, ' ')
+  return decodeOwner(owner)
+    .rest.replace(/[^a-z]+/g, ' ')
     .replace(colour, '')
     .replace(replicaWord, '')
     .replaceAll(' ', '');

@@ -1,4 +1,5 @@
 /** Follows the containers of the machine, and keeps the entrances of a container for as long as visitors may miss them. */
+import { decodeContainer } from '@starling/contract';
 import { type ContainerPorts, type Declaration, entranceLabel } from '../../records/entrances/declaration.js';
 import type { Entrance } from '../../records/entrances/record.js';
 import type { ContainerEngine } from '../../platform/machine/container-engine.js';
@@ -96,7 +97,7 @@ export class ContainerEntrances {
    */
   #updateContainers(): ListedContainer[] {
     const engine = this.#engine;
-    const projectOf = (unit: string): string => unit.replace(/\/.*/, '');
+    const projectOf = (unit: string): string => decodeContainer(unit)?.project ?? unit;
     const running = new Set(engine.containers.flatMap(({ unit, isRunning }) => (isRunning ? projectOf(unit) : [])));
     const listed = new Set([...engine.containers, ...(engine.listed ?? [])].map(({ unit }) => unit));
     const needed = [...this.#containers].filter(([unit, { isOfCompose, startsOnDemand }]) => {
