@@ -3,6 +3,7 @@ import { factsOf, isServiceName } from './facts.js';
 import { compareNames } from './finding-text.js';
 import { maxLeadsInMessage } from './leads.js';
 import { formatCount } from './quantities.js';
+import { namesInAffectedLine } from './released-texts.js';
 import type { ExaminedService, Finding } from './types.js';
 
 /** One incident. A finding that neither has a cause nor is a cause forms an incident without affected findings. */
@@ -113,15 +114,11 @@ export function describeAlsoAffected(
 /**
  * Returns the lines that follow the victims of an open incident: the line in the cause's log, the services of a
  * lost machine, the checks at risk, and the faults that do not explain the incident.
- * @param affected the names of the victims, which are not repeated as at risk. A message that release 0.7.0 has queued
- *   has only the line of `describeAffected`.
+ * @param affected the names of the victims, which are not repeated as at risk, or the line of `describeAffected`
  */
 export function describeSurroundings(finding: Finding, affected: readonly string[] | string = []): string[] {
   const { text, evidence, alsoOpen, examined = [], harm, leads, possiblyRelated } = finding;
-  const listed = [
-    harm?.name,
-    ...(typeof affected === 'string' ? affected.split(/[:,.] | and (?:\S+ more)?/) : affected),
-  ];
+  const listed = [harm?.name, ...(typeof affected === 'string' ? namesInAffectedLine(affected) : affected)];
   const atRisk = finding.atRisk?.filter((other) => !listed.includes(other)) ?? [];
   const line = examined.find(({ role }) => role === 'cause')?.lines[0];
   return [

@@ -2,6 +2,7 @@
 import { describeAcknowledgementInFull } from './finding-text.js';
 import { titleOf } from './headline.js';
 import { describeAffected, describeAlsoAffected } from './incident-groups.js';
+import { isLedBy } from './released-texts.js';
 import { describeTitle } from './statement.js';
 import type { IncidentInfo, WholeIncident } from './routes/incidents.js';
 
@@ -85,7 +86,7 @@ export function joinIncident(cause: IncidentInfo, victims: readonly IncidentInfo
   const affected = victims.filter(({ outcome }) => outcome !== 'replaced').map((victim) => victim.finding);
   const isCritical = affected.some(({ severity, isQuiet }) => severity === 'critical' && isQuiet !== true);
   // An entry forgets a harm that has recovered, but keeps the title that begins with that harm.
-  const named = affected.find((victim) => titleOfIncident(cause).startsWith(describeTitle(victim)));
+  const named = affected.find((victim) => isLedBy(titleOfIncident(cause), describeTitle(victim)));
   const harm = named && ({ ...named, link: 'lead' } as const);
   return {
     ...cause,

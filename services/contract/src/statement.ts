@@ -12,6 +12,7 @@
  * A user's rule, a node of release 0.5.0 or earlier, and an incident that such a node has stored have no statement. They
  * are shown as `name: text`.
  */
+import { withSubject } from './released-texts.js';
 import type { Finding } from './types.js';
 
 /** schemas/statement.ts describes each part. */
@@ -68,8 +69,7 @@ export function describeTitle(finding: WordedFinding, tense: Tense = 'present'):
 export function describeFinding(finding: WordedFinding, tense: Tense = 'present', start?: string): string {
   const { statement } = finding;
   if (statement !== undefined) return `${statement.subject} ${describePredicate(statement, tense, start)}`;
-  const { node, name, text, title = name } = finding;
-  const sentence = node === '' && text.startsWith(`${name} `) ? text : `${title}: ${text}`;
+  const sentence = withSubject(finding, finding.text, finding.title);
   return start === undefined ? sentence : `${sentence}, ${tense === 'present' ? 'since' : 'from'} ${start}`;
 }
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** What is worth knowing beside the open incidents: the last incident, recent changes, and without an outage what runs out next. */
 import { computed } from 'vue';
-import { type CheckInfo, formatSpan, printable } from '@starling/contract';
+import { type CheckInfo, diskOfResource, formatSpan, printable } from '@starling/contract';
 import { fetchNodes } from '../api/rest.js';
 import { certificateText } from '../domain/check-rows.js';
 import { type KnownNode, nameOf, readingsOf } from '../domain/network-view.js';
@@ -34,8 +34,11 @@ const lastIncident = computed(() => incidents.value?.incidents.find(({ end, isQu
 
 const hasOutage = computed(() => network.attention.value.some(({ severity }) => severity === 'critical'));
 
-const forecastOf = (id: string): string | undefined =>
-  /^starling\.time_left\{.*resource="(.*)"\}/.exec(id)?.[1]?.replace(/^space on /, 'disk ');
+function forecastOf(id: string): string | undefined {
+  const resource = /^starling\.time_left\{.*resource="(.*)"\}/.exec(id)?.[1];
+  const disk = diskOfResource(resource ?? '');
+  return disk === undefined || disk.isInodes || disk.isPool ? resource : `disk ${disk.name}`;
+}
 const shareOf = (id: string): string | undefined => (id === 'system.memory.utilization' ? 'memory' : mountpointOf(id));
 const shareNameOf = (machine: string, id: string): string =>
   `${machine}: ${shareOf(id) === 'memory' ? 'memory' : `disk ${shareOf(id)}`}`;

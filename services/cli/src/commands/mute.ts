@@ -2,6 +2,7 @@
 import {
   describeMute,
   instructionsFor,
+  isAboutPolicyItem,
   linesOfEdit,
   type Mute,
   muteNameOf,
@@ -140,7 +141,7 @@ async function rejectUnknownNames(
   const { findings } = await api.ask('listFindings');
   const doubt = findDoubts({ ...policy.value, mutes: [mute] }, { nodes, rules: findings.map(({ cause }) => cause) })
     .map((found) => found.text)
-    .find((found) => found.startsWith(`mute ${mute.name}: `));
+    .find((found) => isAboutPolicyItem(found, `mute ${mute.name}`));
   if (doubt !== undefined)
     throw new CommandError(`${printable(doubt)}\nNothing was changed. To add the mute all the same, use --force.`);
 }

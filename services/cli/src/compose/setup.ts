@@ -151,17 +151,15 @@ function withOwnSeeds(invitation: Invitation, host: HostFolder, operator: Operat
 }
 
 function install(host: HostFolder, invitation: Invitation, print: Print, newRoot?: string): void {
+  const leave = 'run "docker compose down --volumes" first, which deletes the keys and the history of this host';
   try {
-    const checked = checkInvitation(host, invitation, Date.now(), newRoot);
+    const checked = checkInvitation(host, invitation, Date.now(), newRoot, leave);
     installInvitation(host, checked, { group: null, defaults: {}, onNotice: print });
   } catch (error) {
-    if (!(error instanceof CommandError)) throw error;
-    const advice = '"docker compose down --volumes" first, which deletes the keys and the history of this host';
-    if (error instanceof UnknownRootError)
-      throw new CommandError(
-        `The invitation is for another network than this host's: to move, run ${advice}. If you have only replaced the root, add --new-root to the service "join" (docs/operate/certificates.md).`,
-      );
-    throw new CommandError(error.message.replace(/"[^"]*starling leave" first/, advice));
+    if (!(error instanceof UnknownRootError)) throw error;
+    throw new CommandError(
+      `The invitation is for another network than this host's: to move, ${leave}. If you have only replaced the root, add --new-root to the service "join" (docs/operate/certificates.md).`,
+    );
   }
 }
 

@@ -59,6 +59,7 @@ export function prepareKey(host: HostFolder, program: HostProgram): string {
 
 /**
  * Changes nothing. `newRoot` is the fingerprint of a root that the owner accepts in place of the host's roots.
+ * @param leave the advice on how this host leaves its network
  * @throws CommandError
  */
 export function checkInvitation(
@@ -66,10 +67,10 @@ export function checkInvitation(
   invitation: Invitation,
   nowMs: number,
   newRoot?: string,
+  leave = `run "${commandName()} leave" first`,
 ): CheckedInvitation {
   const { name, cluster, roots, node, page, renewedPage, ...rest } = invitation;
   const replacesRoot = checkRoot(host, roots, newRoot);
-  const leave = `run "${commandName()} leave" first`;
   const ownCluster =
     host.variables('node')['STARLING_CLUSTER'] || (ownChain(host).length > 0 ? defaultCluster : cluster);
   if (ownCluster !== cluster)

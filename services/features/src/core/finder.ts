@@ -11,6 +11,7 @@ import {
   sortFindings,
   type Statement,
   withRemark,
+  withSubject,
 } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { type SubjectId, subjectId } from './causes/subject.js';
@@ -139,7 +140,7 @@ export function completeFinding(draft: FindingDraft, { nameOf }: Pick<FinderView
     node,
     name,
     text,
-    sentence: sentenceOf({ node, name }, text),
+    sentence: withSubject({ node, name }, text),
     phrase: printable(phrases[0]),
     pluralPhrase: printable(phrases[1]),
     ...(draft.statement !== undefined && { statement: printableStatement(draft.statement) }),
@@ -166,7 +167,7 @@ function declaredSubjectOf(cause: string, node: NodeId, { metric = '' }: Finding
  * must not contain control characters. The former statement is dropped, because it belongs to the former text.
  */
 export function withText(finding: Finding, text: string, statement?: Statement): Finding {
-  return withStatement({ ...finding, text, sentence: sentenceOf(finding, text) }, statement);
+  return withStatement({ ...finding, text, sentence: withSubject(finding, text) }, statement);
 }
 
 export function withStatement({ statement: _, ...finding }: Finding, statement: Statement | undefined): Finding {
@@ -184,12 +185,6 @@ function printableStatement(statement: Statement): Statement {
   return Object.fromEntries(
     parts.map(([name, part]) => [name, typeof part === 'string' ? printable(part) : part]),
   ) as Statement;
-}
-
-function sentenceOf({ node, name }: Pick<Finding, 'node' | 'name'>, text: string): string {
-  // Put the name of the finding's subject before the text. Skip the name if the text already begins with it, as a text
-  // about a zone may.
-  return node === '' && text.startsWith(`${name} `) ? text : `${name}: ${text}`;
 }
 
 function subjectOf({ subject }: FindingDraft, nameOf: FinderView['nameOf']): Pick<Finding, 'name' | 'subject'> {

@@ -1,8 +1,8 @@
 /**
- * The only file that takes facts from the sentences of earlier releases. A record of this release carries its facts, and
- * the functions here read its text only if these facts are absent.
+ * The only file that takes facts from the sentences in records. Where a record of this release carries its facts, the
+ * functions here read its text only if these facts are absent, as in the record of an earlier release.
  */
-import { type Facts, factsOf, type Finding } from '@starling/contract';
+import { describeFinding, type Facts, factsOf, type Finding, gapReasonOf } from '@starling/contract';
 import { type DeclaredChange, declaredTypes, noDetails, undos } from './kubernetes/declared-change.js';
 import { obstacles, type ReportFacts } from './kubernetes/report-facts.js';
 import {
@@ -13,6 +13,7 @@ import {
   obstacleTexts,
   onlyPodIsNotReady,
   scaledToZero,
+  unendingRun,
   unreachablePods,
 } from './kubernetes/report-texts.js';
 import type { Report } from './kubernetes/reports.js';
@@ -44,6 +45,21 @@ export function hasUnreachablePods({ reason }: Pick<Report, 'reason'>): boolean 
 export function splitReason({ reason }: Report): { readonly reason: string; readonly mark: string } {
   const mark = reason.endsWith(lastKnownMark) ? lastKnownMark : '';
   return { reason: reason.slice(0, reason.length - mark.length), mark };
+}
+
+/** Returns the words for a run of a CronJob that hangs, or ''. No release has a fact for that run beside the `reason`. */
+export function hangOfCronJob({ reason }: Report): string {
+  return reason.startsWith(unendingRun) ? unendingRun : '';
+}
+
+/** Returns true if a blind spot has the reason `in-container`. Released nodes lack that name, so the record has only the text. */
+export function isInContainerText(text: string): boolean {
+  return text.startsWith(gapReasonOf('in-container').text);
+}
+
+/** Returns true if a saved condition has the present text and an explanation. A record joins both in one text. */
+export function isExplanationOf(savedText: string, text: string): boolean {
+  return savedText.startsWith(`${text}; `);
 }
 
 /**
@@ -85,4 +101,9 @@ export function factsInCondition(text: string): { readonly isTimeout: boolean; r
     isTimeout: /no answer within|does not answer|took more than/.test(text),
     culprit: /\b(?:most|growing|killed): ((?:container |guest )?[\w@./-]+)/.exec(text)?.[1] ?? '',
   };
+}
+
+/** Returns the findings by their sentences. The released field `possiblyRelated` names a finding only by its sentence. */
+export function findingsBySentence(findings: readonly Finding[]): ReadonlyMap<string, Finding> {
+  return new Map(findings.map((finding) => [describeFinding(finding), finding]));
 }

@@ -1,17 +1,11 @@
 /** Derives the gaps from what the nodes already publish. Each function reads one source. */
-import {
-  type Finding,
-  gapReasonOf,
-  isExpected,
-  type MetricInfo,
-  type NodeStatus,
-  quietReasons,
-} from '@starling/contract';
+import { type Finding, isExpected, type MetricInfo, type NodeStatus, quietReasons } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { blindSpotsKind, coreSubjects } from '../../core/blind-spots.js';
 import type { FinderView } from '../../core/finder.js';
 import { kindOf } from '../../core/finding-kinds.js';
 import { containerStatesKind } from '../../records/container-states.js';
+import { isInContainerText } from '../../records/earlier-texts.js';
 import { agreedEntrances } from '../../records/entrances/agreed.js';
 import { describeMissingPage } from '../../records/entrances/missing-page.js';
 import { entrancesKind } from '../../records/entrances/record.js';
@@ -63,8 +57,7 @@ export function blindSpotGaps({ nodes, record, localTime }: FinderView): Gap[] {
     (record(blindSpotsKind, node.id) ?? [])
       .filter(({ isLost }) => isPresent(node) || (isLost === true && isExpected(node)))
       .map(({ what, reason: text, reasonName = 'unavailable', sinceMs, isLost }) => {
-        // Released nodes know no reason `in-container`, so the record names this reason only by its text.
-        const reason = text.startsWith(gapReasonOf('in-container').text) ? 'in-container' : reasonName;
+        const reason = isInContainerText(text) ? 'in-container' : reasonName;
         return gapOf(what, node.id, reason, {
           text,
           isLost,

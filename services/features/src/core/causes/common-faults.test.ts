@@ -67,7 +67,9 @@ describe('a fault of most machines', () => {
   });
 
   it('is possibly related to another incident once', () => {
-    const other = regroup([a, b, c, { ...down(), possiblyRelated: [a.sentence, b.sentence] }]).at(-1);
+    const mentioned = { alsoOpen: [], possiblyRelated: [a, b] };
+    const site = { ...down(), possiblyRelated: [a.sentence, b.sentence], mentioned };
+    const other = regroup([a, b, c, site]).at(-1);
     expect(other?.possiblyRelated).toEqual([expect.stringMatching(/^most machines/)]);
   });
 

@@ -26,7 +26,7 @@ import {
 import { withFellowClients } from './fellow-clients.js';
 import type { Graph } from './graph.js';
 import { harmlessAttemptsIn, withAnnouncedAbsences, withServedClients } from './harm.js';
-import { otherFaultsOf } from './other-faults.js';
+import { type GroupedFinding, otherFaultsOf } from './other-faults.js';
 import type { SubjectId } from './subject.js';
 import { withQuietIf } from '../quiet.js';
 
@@ -35,7 +35,7 @@ export const causeWaitMs = 15_000;
 
 export interface Grouping {
   /** The findings with their roles. Suspicions that explain no victim are left out, and so are inhibited findings. */
-  readonly findings: readonly Finding[];
+  readonly findings: readonly GroupedFinding[];
   /** The findings that only repeat another finding, such as `missing` in a crash loop. `causeKey` names that finding. */
   readonly inhibited: readonly Finding[];
 }
@@ -117,7 +117,7 @@ export function groupFindings(all: readonly Finding[], graph: Graph, options: Gr
     victims.set(fault, asVictim(fault, blamed, isHarmlessAttempt, context));
     if (victimsOf.get(blamed.cause)?.push(fault) === undefined) victimsOf.set(blamed.cause, [fault]);
   }
-  const findings = kept.flatMap((fault): Finding | [] => {
+  const findings = kept.flatMap((fault): GroupedFinding | [] => {
     if (causes.has(fault)) return victims.get(fault) ?? [];
     const affected = victimsOf.get(fault) ?? [];
     const own = affected.flatMap((victim) => victims.get(victim) ?? []);

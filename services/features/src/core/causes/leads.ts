@@ -9,6 +9,7 @@ import {
   type Finding,
   groupBy,
   type Harm,
+  isLedBy,
   isOnlyLead,
   isOwnCheck,
   type Lead,
@@ -169,7 +170,7 @@ function relatedLeadsOf(
   const faults = notBlamed.flatMap(({ key }) => findByKey(findByKey(key)?.causeKey ?? key) ?? []).map(leadOf);
   return possiblyRelated.map((sentence) => ({
     title: sentence,
-    ...faults.find(({ text }) => sentence.startsWith(text)),
+    ...faults.find(({ text }) => isLedBy(sentence, text)),
     type: 'fault',
     text: `Possibly related: ${sentence}`,
   }));

@@ -8,6 +8,7 @@ import { describeFinding, describeTitle, type Finding, groupBy, startMsOf } from
 import type { KindOf } from '../finding-kind.js';
 import { completeFinding } from '../finder.js';
 import { togetherMs } from '../began-together.js';
+import type { GroupedFinding, Mentions } from './other-faults.js';
 
 export interface MostMachinesOptions {
   readonly kindOf: KindOf;
@@ -27,7 +28,7 @@ export function isOfMostMachines(finding: Finding): boolean {
 
 /** @param findings the grouped findings */
 export function withFaultsOfMostMachines(
-  findings: readonly Finding[],
+  findings: readonly GroupedFinding[],
   options: MostMachinesOptions,
 ): readonly Finding[] {
   const { kindOf, machines, wasListed } = options;
@@ -36,7 +37,7 @@ export function withFaultsOfMostMachines(
     const isOwnFault = node !== '' && kindOf(cause).class !== 'absence' && kindOf(cause).everywhere === undefined;
     return isOwnFault && since !== null && causeKey === undefined && suspicion === undefined && isQuiet !== true;
   });
-  const commonByKey = new Map<string | undefined, Finding>();
+  const commonByKey = new Map<string, Finding>();
   for (const alike of groupBy(candidates, ({ id }) => id).values()) {
     const members = startedTogether(alike);
     const [first] = members;
@@ -45,13 +46,10 @@ export function withFaultsOfMostMachines(
     const isMost = members.length >= minMachines && members.length > machines / 2;
     if (isMost || wasListed(common.key)) for (const { key } of members) commonByKey.set(key, common);
   }
-  if (commonByKey.size === 0) return findings;
-  const commonBySentence = new Map(
-    findings.map((finding) => [describeFinding(finding), describeFinding(commonByKey.get(finding.key) ?? finding)]),
-  );
-  const regrouped = findings.map((finding): Finding => {
+  const regrouped = findings.map(({ mentioned, ...finding }): Finding => {
+    if (commonByKey.size === 0) return finding;
     const common = commonByKey.get(finding.causeKey ?? finding.key);
-    if (common === undefined) return withCommonSentences(finding, commonBySentence);
+    if (common === undefined) return { ...finding, ...(mentioned && sentencesOf(mentioned, commonByKey)) };
     const { awaitsCause: _, ...victim } = finding;
     return { ...victim, role: 'affected', causeKey: common.key, certainty: finding.certainty ?? 'certain' };
   });
@@ -59,15 +57,16 @@ export function withFaultsOfMostMachines(
 }
 
 /** Lets a message mention the fault of most machines once, in place of the fault of each machine. */
-function withCommonSentences(finding: Finding, commonBySentence: ReadonlyMap<string, string>): Finding {
-  const { alsoOpen, possiblyRelated } = finding;
-  const merged = (sentences: readonly string[]): string[] => [
-    ...new Set(sentences.map((sentence) => commonBySentence.get(sentence) ?? sentence)),
+function sentencesOf(
+  { alsoOpen, possiblyRelated }: Mentions,
+  commonByKey: ReadonlyMap<string, Finding>,
+): Partial<Finding> {
+  const merged = (others: readonly Finding[]): string[] => [
+    ...new Set(others.map((other) => describeFinding(commonByKey.get(other.key) ?? other))),
   ];
   return {
-    ...finding,
-    ...(alsoOpen && { alsoOpen: merged(alsoOpen) }),
-    ...(possiblyRelated && { possiblyRelated: merged(possiblyRelated) }),
+    ...(alsoOpen.length > 0 && { alsoOpen: merged(alsoOpen) }),
+    ...(possiblyRelated.length > 0 && { possiblyRelated: merged(possiblyRelated) }),
   };
 }
 

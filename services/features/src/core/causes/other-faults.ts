@@ -4,7 +4,15 @@ import type { Blames, Dismissal } from './blame.js';
 import { type Fault, isSuspicion } from './fault.js';
 import { outlived } from './objections.js';
 
-type OtherFaults = Pick<Finding, 'alsoOpen' | 'possiblyRelated' | 'notBlamed'>;
+/** The findings behind the sentences in the two fields of these names. */
+export type Mentions = Readonly<Record<'alsoOpen' | 'possiblyRelated', readonly Finding[]>>;
+
+export interface GroupedFinding extends Finding {
+  /** `withFaultsOfMostMachines` uses and removes this member, so that no listed finding has it. */
+  readonly mentioned?: Mentions;
+}
+
+type OtherFaults = Pick<GroupedFinding, 'alsoOpen' | 'possiblyRelated' | 'notBlamed' | 'mentioned'>;
 
 const maxInMessage = 3;
 const maxNotBlamed = 8;
@@ -23,8 +31,8 @@ export function otherFaultsOf(lead: Fault, victims: readonly Fault[], { causes, 
   const own = dismissed.get(lead) ?? [];
   const survived = byIncident(lead.kind.isHarm === true ? own.filter(({ objection }) => objection === outlived) : []);
   const related = byIncident(own.filter(({ objection }) => objection.leavesDoubt === true));
-  const alsoOpen = sentencesOf([...survived.keys()]);
-  const possiblyRelated = sentencesOf([...related.keys()].filter((root) => !survived.has(root)));
+  const alsoOpen = mentionedAmong([...survived.keys()]);
+  const possiblyRelated = mentionedAmong([...related.keys()].filter((root) => !survived.has(root)));
   const all = byIncident([lead, ...victims].flatMap((fault) => dismissed.get(fault) ?? []));
   const notBlamed = [...all].slice(0, maxNotBlamed).map(([{ finding }, { objection }]) => ({
     key: finding.key,
@@ -33,12 +41,13 @@ export function otherFaultsOf(lead: Fault, victims: readonly Fault[], { causes, 
     reason: objection.verdict,
   }));
   return {
-    ...(alsoOpen.length > 0 && { alsoOpen }),
-    ...(possiblyRelated.length > 0 && { possiblyRelated }),
+    ...(alsoOpen.length > 0 && { alsoOpen: alsoOpen.map((other) => describeFinding(other)) }),
+    ...(possiblyRelated.length > 0 && { possiblyRelated: possiblyRelated.map((other) => describeFinding(other)) }),
     ...(notBlamed.length > 0 && { notBlamed }),
+    ...(alsoOpen.length + possiblyRelated.length > 0 && { mentioned: { alsoOpen, possiblyRelated } }),
   };
 }
 
-function sentencesOf(faults: readonly Fault[]): string[] {
-  return faults.slice(0, maxInMessage).map(({ finding }) => describeFinding(finding));
+function mentionedAmong(faults: readonly Fault[]): Finding[] {
+  return faults.slice(0, maxInMessage).map(({ finding }) => finding);
 }

@@ -415,9 +415,18 @@ describe('the same fault on most machines', () => {
 
   it('is mentioned once beside another incident', () => {
     const all = [failed('a'), failed('b'), failed('c')];
-    const other = { ...down(), alsoOpen: all.map(({ sentence }) => sentence) };
+    const other = {
+      ...down(),
+      alsoOpen: all.map(({ sentence }) => sentence),
+      mentioned: { alsoOpen: all, possiblyRelated: [] },
+    };
     const findings = withFaultsOfMostMachines([...all, other], { kindOf, machines: 3, wasListed: () => false });
     expect(findings.at(-1)?.alsoOpen).toEqual([expect.stringMatching(/^most machines/)]);
+  });
+
+  it('leaves the mentioned findings out of its result, also if no fault is common', () => {
+    const other = { ...down(), mentioned: { alsoOpen: [failed('a')], possiblyRelated: [] } };
+    expect(withFaultsOfMostMachines([other], { kindOf, machines: 3, wasListed: () => false })).toEqual([down()]);
   });
 
   it('needs three machines that are the majority and fail together, and then lasts while two have the fault', () => {

@@ -1,6 +1,14 @@
 /** Edits the checks, mutes and rules in the text of a policy. All other characters stay as they are, and so do the comments. */
 import { isDeepStrictEqual } from 'node:util';
-import { describeMute, type Mute, muteSectionFor, policyFieldsOf, type RuleFields } from '@starling/contract';
+import {
+  describeMute,
+  isAboutPolicyItem,
+  type Mute,
+  muteSectionFor,
+  policyFieldsOf,
+  type RuleFields,
+  withoutLineNumber,
+} from '@starling/contract';
 import type { Result } from '@starling/gossip/format';
 import { suggestName } from '@starling/runtime';
 import { getNodeValue } from 'jsonc-parser';
@@ -47,7 +55,7 @@ export async function setRule(policy: Policy, name: string, fields: RuleFields):
     return { ok: false, reason: `${name} is the name of a built-in finding. Give the new rule its own name` };
   const edited = isKnown ? await changeFields(policy, item, fields) : await addItem(policy, item, fields, 'rules');
   const doubt = edited.ok ? edited.value.hints.find((hint) => !policy.hints.includes(hint)) : undefined;
-  return doubt?.startsWith(`rule ${name}: `) === true ? { ok: false, reason: doubt } : edited;
+  return doubt !== undefined && isAboutPolicyItem(doubt, `rule ${name}`) ? { ok: false, reason: doubt } : edited;
 }
 
 /** A default rule gets its default fields back. */
@@ -79,7 +87,7 @@ async function changeFields(policy: Policy, item: Item, fields: RuleFields): Pro
   }
   const after = await readPolicy(text);
   const error = after.ok ? after.value.errors[0] : after.reason;
-  if (error !== undefined) return { ok: false, reason: error.replace(/ \(line \d+\)$/, '') };
+  if (error !== undefined) return { ok: false, reason: withoutLineNumber(error) };
   const difference = await describeLostItems(policy.text, text);
   return difference === null || difference === `differs in rules.${name}`
     ? after
@@ -163,8 +171,8 @@ async function parseSection(
 async function readEdited(before: Policy, item: Item, text: string): Promise<Result<Policy>> {
   const { noun, name } = item;
   const after = await readPolicy(text);
-  const ownError = after.ok ? after.value.errors.find((error) => error.startsWith(`${noun} ${name}: `)) : undefined;
-  if (ownError !== undefined) return { ok: false, reason: ownError.replace(/ \(line \d+\)$/, '') };
+  const ownError = (after.ok ? after.value.errors : []).find((error) => isAboutPolicyItem(error, `${noun} ${name}`));
+  if (ownError !== undefined) return { ok: false, reason: withoutLineNumber(ownError) };
   const othersOf = (policy: Policy): object[] => itemsIn(policy, item).filter((other) => other.name !== name);
   const isExact =
     after.ok &&

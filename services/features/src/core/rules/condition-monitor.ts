@@ -2,6 +2,7 @@
  * Evaluates the threshold rules against this machine's metrics. A rule that fires for a series is called a condition.
  */
 import type { MetricDefinition, Now } from '@starling/gossip';
+import { isExplanationOf } from '../../records/earlier-texts.js';
 import type { Reading } from '../feature.js';
 import { ruleOf, withoutParts, withOverflow, worstFirst } from './overflow.js';
 import type { Condition, ExplainingFacts, Explanation } from './record.js';
@@ -216,7 +217,7 @@ export class ConditionMonitor {
     const explanations = this.#explain(rule, metric, hasBegun);
     // A restarted node cannot find out again which process the kernel has killed, so an unchanged condition keeps its explanation.
     const saved = this.#savedById.get(condition.id);
-    if (explanations.length === 0 && !hasBegun && saved?.text.startsWith(`${condition.text}; `) === true) {
+    if (explanations.length === 0 && !hasBegun && saved !== undefined && isExplanationOf(saved.text, condition.text)) {
       const { text, culprit, facts } = saved;
       return { ...condition, text, ...(culprit !== undefined && { culprit }), ...(facts && { facts }) };
     }

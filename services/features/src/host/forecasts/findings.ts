@@ -1,5 +1,5 @@
 /** Makes one failing disk one incident, and gives one filling disk one forecast. */
-import { factsOf, type Finding } from '@starling/contract';
+import { diskOfResource, factsOf, type Finding } from '@starling/contract';
 import { type GraphPart, type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.js';
 import { kindOf } from '../../core/finding-kinds.js';
 import { completeFinding, type FinderView } from '../../core/finder.js';
@@ -56,6 +56,6 @@ export function withOneForecast(all: readonly Finding[]): readonly Finding[] {
 function forecastSubjectOf({ node, about = '' }: Finding): SubjectId {
   const resource = parseSubject(about).name;
   if (resource === 'memory' || resource === 'swap space') return subjectId('memory', node);
-  const [, measure, disk] = /^(space|inodes) (?:on|in ZFS pool) (.+)/.exec(resource) ?? [];
-  return disk === undefined ? about : subjectId(measure === 'inodes' ? 'inodes' : 'disk', node, disk);
+  const disk = diskOfResource(resource);
+  return disk === undefined ? about : subjectId(disk.isInodes ? 'inodes' : 'disk', node, disk.name);
 }

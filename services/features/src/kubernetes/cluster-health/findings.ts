@@ -16,7 +16,7 @@ import { quietIf } from '../../core/quiet.js';
 interface Wording {
   readonly cause: string;
   readonly subject: string;
-  /** The text of a fault of most machines, which continues `subject`. A final space is followed by the count of machines. */
+  /** The text of a fault of most machines, which continues `subject`. The count of machines follows, except for a lease. */
   readonly common: string;
   /** The text of a fault of one machine, and its addition if all other machines are fine. */
   readonly onMachine?: readonly [text: string, elsewhere: string];
@@ -36,34 +36,34 @@ const wordings: Readonly<Record<Part, Wording>> = {
   dns: {
     cause: 'cluster-dns',
     subject: 'cluster DNS',
-    common: 'fails on ',
+    common: 'fails on',
     onMachine: ['pods cannot resolve names', 'the other machines can'],
     workloads: dnsWorkloads,
   },
   services: {
     cause: 'cluster-services',
     subject: 'Service addresses',
-    common: 'do not work on ',
+    common: 'do not work on',
     onMachine: ['Service addresses do not work', 'they work on the other machines'],
     workloads: proxyWorkloads,
   },
   'api-server': {
     cause: 'cluster-api-server',
     subject: 'the API server',
-    common: 'is unavailable to ',
+    common: 'is unavailable to',
     onMachine: ['cannot reach the API server', 'the other machines can'],
   },
   'upstream-dns': {
     cause: 'cluster-upstream-dns',
     subject: 'upstream DNS',
-    common: 'fails on ',
+    common: 'fails on',
     onMachine: ['pods cannot resolve names outside the cluster', 'the other machines can'],
     workloads: dnsWorkloads,
   },
   'kube-proxy': {
     cause: 'cluster-kube-proxy',
     subject: 'kube-proxy',
-    common: 'no longer updates its rules on ',
+    common: 'no longer updates its rules on',
     onMachine: ['kube-proxy no longer updates its rules', 'it does on the other machines'],
     workloads: proxyWorkloads,
   },
@@ -162,7 +162,7 @@ function commonFailure(part: Part, down: readonly Observation[], fault: CommonFa
   const { cause, common } = wordings[part];
   const isOfLease = (leaseParts as readonly Part[]).includes(part);
   const { scope = '', reason = '' } = down[down.length >> 1] ?? {};
-  const finding = clusterFinding(part, common.endsWith(' ') ? common + fault.machines : common, fault.sinceMs);
+  const finding = clusterFinding(part, isOfLease ? common : `${common} ${fault.machines}`, fault.sinceMs);
   return {
     ...finding,
     statement: statementOfCluster(part, fault.machines),

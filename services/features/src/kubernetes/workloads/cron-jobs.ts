@@ -4,6 +4,8 @@
  */
 import type { ClusterCronJob, WorkloadSnapshot } from '../../platform/kubernetes/cluster.js';
 import type { Obstacle, WorkloadPod } from '../../platform/kubernetes/pods.js';
+import { hangOfCronJob } from '../../records/earlier-texts.js';
+import { unendingRun } from '../../records/kubernetes/report-texts.js';
 import { fact, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
 
 export const maxReportedCronJobs = 10;
@@ -11,8 +13,6 @@ export const maxReportedCronJobs = 10;
 const maxBlockedMs = 5 * 60_000;
 /** A run may take longer than its interval, and Kubernetes does not say how long earlier runs took. */
 const maxLateMs = 6 * 3_600_000;
-/** The reason in the report about a run that hangs. */
-export const unendingRun = 'a run does not end';
 const lastingObstacles: ReadonlySet<Obstacle | undefined> = new Set(['image', 'image-absent', 'configuration']);
 
 /** Returns the pods of Jobs that cannot start. A pod that only waits for a machine may be queued on purpose. */
@@ -58,7 +58,7 @@ export class CronJobReporter {
       if (succeededAtMs === null || isSuspended) return [];
       const report = known.get(name);
       if (report?.isOverdue === true && report.sinceMs > succeededAtMs)
-        return { ...report, reason: report.reason.startsWith(unendingRun) ? unendingRun : '' };
+        return { ...report, reason: hangOfCronJob(report) };
       const wait = nextWait(cronJob, previous.get(name), report?.sinceMs, nowMs);
       this.#waits.set(name, wait);
       const endedRuns = wait.runsMs.filter((runMs) => activeJobs.every((job) => dueAtMsOf(job) > runMs));

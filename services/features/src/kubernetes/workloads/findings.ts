@@ -2,7 +2,7 @@
 import { inState, type Statement, unableTo } from '@starling/contract';
 import { type GraphPart, type Need, subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
-import { factsOfReport, splitReason } from '../../records/earlier-texts.js';
+import { factsOfReport, hangOfCronJob, splitReason } from '../../records/earlier-texts.js';
 import { append } from '../../records/kubernetes/agreement.js';
 import { describeProblem } from '../../records/kubernetes/report-texts.js';
 import {
@@ -13,7 +13,6 @@ import {
   type WorkloadReport,
 } from '../../records/kubernetes/workloads-record.js';
 import { callFindings, callGraph, notifiesAboutApplications } from './calls.js';
-import { unendingRun } from './cron-jobs.js';
 import { hasFailedAfterStart, hasOwnFault, reasons } from './obstacles.js';
 import { dnsCheck } from './services.js';
 import { quietIf } from '../../core/quiet.js';
@@ -60,7 +59,7 @@ function sinceOf({ sinceMs }: WorkloadReport, { asOf, isReached }: FinderView): 
 
 function cronJobFinding(report: WorkloadReport, cluster: ReportedCluster, view: FinderView): FindingDraft {
   const { name } = report;
-  const detail = report.reason.startsWith(unendingRun) ? unendingRun : '';
+  const detail = hangOfCronJob(report);
   return {
     subject: { type: 'network', nodes: [], name },
     about: subjectId('workload', '', name),

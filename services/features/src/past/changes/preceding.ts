@@ -5,7 +5,6 @@
 import {
   type Change,
   describeChangesBefore,
-  describeFinding,
   describeTimeBefore,
   type Finding,
   groupBy,
@@ -18,6 +17,7 @@ import type { Graph } from '../../core/causes/graph.js';
 import { hasOnlyScatteredHarm, isWitnessedCause } from '../../core/causes/leads.js';
 import type { FinderView } from '../../core/finder.js';
 import { isHarm, kindOf } from '../../core/finding-kinds.js';
+import { findingsBySentence } from '../../records/earlier-texts.js';
 import { describeChangeBriefly, describeChangeDetails, type PlacedChange, toListedChange } from './change-types.js';
 import { GoodProbes } from './good-probes.js';
 import { NetworkChanges } from './network-journal.js';
@@ -125,7 +125,7 @@ function leadOfChange({ change, isFresh }: SelectedChange, listed: Change, { sin
 /** Adds to the sentence about a possibly related fault what changed before that fault, such as a rollout. */
 function withChangesOfRelatedFaults(findings: readonly Finding[]): readonly Finding[] {
   if (findings.every(({ possiblyRelated }) => possiblyRelated === undefined)) return findings;
-  const changed = new Map(findings.filter(({ changes }) => changes).map((fault) => [describeFinding(fault), fault]));
+  const changed = findingsBySentence(findings.filter(({ changes }) => changes));
   const withChanges = (sentence: string): string => {
     const fault = changed.get(sentence);
     return fault === undefined

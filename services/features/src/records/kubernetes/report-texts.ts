@@ -17,6 +17,7 @@ export const keepsFailing = 'its pods keep failing';
 export const onlyPodIsNotReady = 'its only pod is not ready';
 export const scaledToZero = 'was scaled to zero';
 export const unreachablePods = 'up according to Kubernetes, but its pods are unreachable';
+export const unendingRun = 'a run does not end';
 export const deletedText = 'it was deleted';
 
 export const obstacleTexts: Readonly<Record<ReportedObstacle, string>> = {
