@@ -32,13 +32,7 @@ describe.each([
     pattern: unitName,
     examples: ["unit.startsWith('container ')", 'unit.replace(/^pod /, "")', String.raw`/^unit\/\w+\/container (.+)/`],
     harmless: 'return `container ${name}`;',
-    decoders: [
-      'services/contract/src/units.ts',
-      // These three files do not use `decodeOwner` yet.
-      'services/features/src/traffic/dependencies/watcher.ts',
-      'services/features/src/traffic/entrances/machine.ts',
-      'services/features/src/traffic/examination/log-report.ts',
-    ],
+    decoders: ['services/contract/src/units.ts'],
   },
   {
     what: 'a sentence of Starling',

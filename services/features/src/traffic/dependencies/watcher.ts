@@ -1,4 +1,5 @@
 /** Runs the learner for the host, follows the listening ports, and publishes what the scans have found. */
+import { decodeOwner } from '@starling/contract';
 import { formatHostPort } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
 import { noteRead } from '../../core/blind-spots.js';
@@ -109,7 +110,7 @@ export class Watcher {
       const activeMs = machine.host.monotonicMs() - Number(ActiveEnterTimestampMonotonic) / 1_000;
       const run = machine.engine.runOf(owner?.traits.container);
       const isRestartedByHand = run?.crashes.length === 0 || (NRestarts === '0' && activeMs < maxUnitStartMs);
-      const container = run?.id ?? /container ([0-9a-f]{12})/.exec(owner?.traits.owner ?? '')?.[1] ?? '';
+      const container = run?.id ?? decodeOwner(owner?.traits.owner ?? '').containerId ?? '';
       return { ...listener, container, isRestartedByHand, owner: this.#showsNames ? (owner?.traits.owner ?? '') : '' };
     });
     const { resets } = this.#learner.countersOf(ownNamespace);

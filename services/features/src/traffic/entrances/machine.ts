@@ -3,7 +3,7 @@
  * where no name is known.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { groupBy } from '@starling/contract';
+import { decodeOwner, groupBy } from '@starling/contract';
 import type { ValidSettingValues } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
@@ -153,7 +153,7 @@ export class MachineEntrances implements EntranceSource {
     const served = ports.flatMap(({ name, port, isLoopbackOnly, owner }): ServedPort | [] => {
       if (name !== String(port) || owner === null || owner.origin === 'session') return [];
       const { unit, owner: program } = owner.traits;
-      const isUnknown = unit === undefined && program.startsWith('user ');
+      const isUnknown = unit === undefined && decodeOwner(program).user !== undefined;
       const ownerName = webServerNames.includes(program) || unit === undefined ? program : serviceNameOf(unit);
       return { port, isOpen: true, isLoopbackOnly, owner: isUnknown ? undefined : ownerName };
     });

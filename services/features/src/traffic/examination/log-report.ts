@@ -1,4 +1,5 @@
 /** Makes the part of a service's report that comes from its log. */
+import { decodeOwner } from '@starling/contract';
 import type { Graph } from '../../core/causes/graph.js';
 import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.js';
 import type { FeatureContext } from '../../core/feature.js';
@@ -107,7 +108,7 @@ export function describeErrors(report: ServiceReport | undefined): string {
 
 /** Returns true if a line has the port of a server after a host or the word "port", or has the name of its program. */
 export function namesServer(line: string, port: number, program: string): boolean {
-  const word = /^(?!user\b|container\b)[a-z]{4,}/i.exec(program)?.[0];
+  const word = decodeOwner(program).programWord;
   const byPort = `(?:[a-z\\]]:|\\bport[ =:]+|\\((?:ADDRESS|\\*{3}), )${port}\\b`;
   return new RegExp(word === undefined ? byPort : `${byPort}|\\b${word}`, 'i').test(line);
 }
