@@ -3,7 +3,14 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { isInHistory, type Release, skipReason, unpack } from '../../processes/compatibility/releases.js';
+import {
+  isInHistory,
+  isRunning,
+  lastRelease,
+  type Release,
+  skipReason,
+  unpack,
+} from '../../processes/compatibility/releases.js';
 import {
   chart,
   environmentOf,
@@ -89,7 +96,7 @@ describe.skipIf(helmSkipReason !== '')(`a release that is not pinned${helmSkipRe
   });
 });
 
-const withoutHistory = helmSkipReason || skipReason('0.4.0', '0.6.0', '0.7.0');
+const withoutHistory = helmSkipReason || skipReason('0.4.0', '0.6.0', '0.7.0', lastRelease);
 
 describe.skipIf(withoutHistory !== '' || !isInHistory('0.6.0'))(
   `an upgrade of an earlier release${withoutHistory}`,
@@ -118,15 +125,18 @@ describe.skipIf(withoutHistory !== '' || !isInHistory('0.6.0'))(
       expect(behaviourOf(objects([...set(values), ...set(pins)]))).toBe(behaviourOf(upgraded.objects));
     });
 
-    it.each(['', 'certificates.mode=shared,networkPolicy.enabled=true'])(
-      '0.7.0 with "%s" needs no action to get the objects of a new installation',
-      (values) => {
-        // Without a cluster, only the pin lets 0.7.0 render what it installs.
-        const installed = installedByRelease('0.7.0', `compatibilityVersion=0.7.0,${values}`);
+    const pinnedReleases = (['0.7.0', lastRelease] as const).filter(isRunning);
+    const variants = ['', 'certificates.mode=shared,networkPolicy.enabled=true'];
+
+    it.each(pinnedReleases.flatMap((release) => variants.map((values) => [release, values] as const)))(
+      '%s with "%s" needs no action to get the objects of a new installation',
+      (release, values) => {
+        // Without a cluster, only the pin lets the release render what it installs.
+        const installed = installedByRelease(release, `compatibilityVersion=0.7.0,${values}`);
         const upgraded = upgrade(installed, values);
         expect(upgraded.objects).toEqual(install(values).objects);
         expect(nodesIn(upgraded.objects)).toMatchObject(nodesIn(installed));
-        // An image that is still pinned to 0.7.0 refuses to start with a later setting.
+        // An image that is still pinned to the release refuses to start with a later setting.
         const added = Object.keys(nodesIn(upgraded.objects)).filter((name) => !(name in nodesIn(installed)));
         expect(added.filter((name) => name.startsWith('STARLING_'))).toEqual([]);
         expect(upgraded.notes).toMatch(/\n +--set compatibilityVersion=0\.7\.0\n/);

@@ -3,7 +3,14 @@ import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { isInHistory, lastRelease, releases, skipReason, unpack } from '../../processes/compatibility/releases.js';
+import {
+  isInHistory,
+  isRunning,
+  lastRelease,
+  releases,
+  skipReason,
+  unpack,
+} from '../../processes/compatibility/releases.js';
 import { runsEverything } from '../../support/repetitions.js';
 import {
   chart,
@@ -34,7 +41,7 @@ const keptFields = [
   ...['startup', 'liveness', 'readiness'].map((probe) => `spec.template.spec.containers.0.${probe}Probe.httpGet`),
 ];
 
-for (const release of releases)
+for (const release of runsEverything ? releases : releases.filter(isRunning))
   describe.skipIf(!has('helm') || !isInHistory(release))(
     `the values of ${release}${helmSkipReason || skipReason(release)}`,
     () => {
