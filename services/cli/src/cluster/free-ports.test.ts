@@ -1,15 +1,20 @@
 import { createSocket } from 'node:dgram';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { describe, expect, it } from 'vitest';
 import { freePorts, portErrorCode } from './free-ports.js';
 
+/** Returns the first port that the system gives to outgoing connections. macOS has no such file, and begins at 49152. */
+function firstOutgoingPort(): number {
+  const rangeFile = '/proc/sys/net/ipv4/ip_local_port_range';
+  return existsSync(rangeFile) ? Number.parseInt(readFileSync(rangeFile, 'utf8')) : 49_152;
+}
+
 describe('freePorts', () => {
   it('finds distinct ports outside of the range for outgoing connections', async () => {
     const ports = await freePorts(100);
-    const [firstOutgoing = 0] = readFileSync('/proc/sys/net/ipv4/ip_local_port_range', 'utf8').split('\t').map(Number);
     expect(new Set(ports).size).toBe(100);
-    expect(Math.max(...ports)).toBeLessThan(firstOutgoing);
+    expect(Math.max(...ports)).toBeLessThan(firstOutgoingPort());
   });
 
   it('returns no port twice, also before somebody uses it', async () => {

@@ -10,6 +10,9 @@ const maxTries = 2_000;
 /** Nothing else uses this address. A process that binds a port there has claimed that port (`claim`). */
 const claimHost = '127.255.255.254';
 
+/** The ports that this process has claimed. */
+const claimedPorts = new Set<number>();
+
 type Release = () => Promise<void>;
 
 function reserveTcp(port: number): Promise<Release | null> {
@@ -33,10 +36,12 @@ function reserveUdp(port: number): Promise<Release | null> {
 
 /**
  * Keeps the port from other callers on this machine until this process ends, since the program that gets it may bind it only
- * seconds later. Returns whether nobody else has claimed it. Where this address cannot be bound,
- * ports are not claimed, and two callers may get the same one.
+ * seconds later. Returns whether nobody else has claimed it. macOS cannot bind the address of the claims, so two
+ * processes may get the same port there.
  */
 function claim(port: number): Promise<boolean> {
+  if (claimedPorts.has(port)) return Promise.resolve(false);
+  claimedPorts.add(port);
   const socket = createSocket('udp4').unref();
   return new Promise((resolve) =>
     socket
