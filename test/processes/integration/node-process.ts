@@ -11,6 +11,7 @@ import { apartFromMachine, probesOff } from '../../support/probes-off.mjs';
 import { runOnExit } from '../../support/run-on-exit.js';
 import { eventually } from '../../support/eventually.js';
 import { sumOfMetric } from '../../support/exposition.js';
+import { hasLoopbackRange } from '../../support/linux-only.js';
 
 export const cluster = 'starling';
 export const nodeProgram = join(import.meta.dirname, '..', '..', '..', 'services', 'node', 'dist', 'bundle.js');
@@ -259,8 +260,9 @@ export class ProcessNetwork {
     mkdirSync(join(folder, 'tls'), { recursive: true });
     writeLeaf(join(folder, 'tls'), await this.leaf(name));
     const [port, apiPort = 0, metricsPort = 0] = await freePorts(3);
-    // Each node has its own address, so that a test can search for leaks.
-    const address = `127.0.1.${this.#programs.size + 1}:${port}`;
+    // On Linux, each node has its own IP address, so that a test can search for leaks.
+    const host = hasLoopbackRange ? `127.0.1.${this.#programs.size + 1}` : '127.0.0.1';
+    const address = `${host}:${port}`;
     const [dataDir, certificateDir, trustDir] = [join(folder, 'data'), join(folder, 'tls'), join(this.folder, 'trust')];
     const settings = {
       STARLING_CLUSTER: cluster,

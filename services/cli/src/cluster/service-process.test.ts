@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { getPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { linuxSkipReason } from '../../../../test/support/linux-only.js';
 import { eventually } from '../../../../test/support/eventually.js';
 import type { LocalCluster } from './local-cluster.js';
 import { ServiceProcess } from './service-process.js';
@@ -100,7 +101,9 @@ describe('ServiceProcess', () => {
   });
 });
 
-it.runIf(process.platform === 'linux' && getPriority() < 12)('a process can yield the CPU to others', async () => {
+const priorityReason = getPriority() < 12 ? linuxSkipReason : ' (skipped: the tests already run at a low priority)';
+
+it.skipIf(priorityReason !== '')(`a process can yield the CPU to others${priorityReason}`, async () => {
   writeFileSync(member.program.script, 'console.log(process.pid); setInterval(() => undefined, 1_000);');
   member = new ServiceProcess({ ...member.program, hasLowPriority: true }, onEnd);
   await member.start();

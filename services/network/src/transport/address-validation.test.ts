@@ -5,15 +5,19 @@ import { loadQuiche } from './quiche.js';
 import { transportLimits } from './transport-limits.js';
 
 const quiche = await loadQuiche().catch(() => null);
+const reason = quiche === null ? ' (skipped: no QUIC library on this platform)' : '';
 
-it.skipIf(quiche === null)('answers an honest client after thousands of packets with spoofed addresses', () => {
-  if (quiche === null) return;
-  const validator = new AddressValidator(quiche);
-  const validate = (host: string) => {
-    const ids = { source: randomBytes(20), destination: randomBytes(20) };
-    const packet = { ...ids, type: 'initial', version: 1, token: Buffer.alloc(0) } as const;
-    return validator.validate(packet, transportLimits.minInitialBytes, { host, port: 1 }).type;
-  };
-  for (let i = 0; i < 3_000; i++) validate(`10.0.${i >> 8}.${i & 255}`);
-  expect(validate('192.0.2.1')).toBe('retry');
-});
+it.skipIf(quiche === null)(
+  `answers an honest client after thousands of packets with spoofed addresses${reason}`,
+  () => {
+    if (quiche === null) return;
+    const validator = new AddressValidator(quiche);
+    const validate = (host: string) => {
+      const ids = { source: randomBytes(20), destination: randomBytes(20) };
+      const packet = { ...ids, type: 'initial', version: 1, token: Buffer.alloc(0) } as const;
+      return validator.validate(packet, transportLimits.minInitialBytes, { host, port: 1 }).type;
+    };
+    for (let i = 0; i < 3_000; i++) validate(`10.0.${i >> 8}.${i & 255}`);
+    expect(validate('192.0.2.1')).toBe('retry');
+  },
+);

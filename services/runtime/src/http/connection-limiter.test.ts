@@ -1,6 +1,7 @@
 import net from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.js';
+import { hasLoopbackRange, loopbackSkipReason } from '../../../../test/support/linux-only.js';
 import { ConnectionLimiter } from './connection-limiter.js';
 
 const host = '127.0.0.1';
@@ -40,7 +41,7 @@ describe('a server with too many connections', () => {
     expect(openOnes()).toEqual([2, 3, 4]);
   });
 
-  it('closes a connection of the source with the most', async () => {
+  it.runIf(hasLoopbackRange)(`closes a connection of the source with the most${loopbackSkipReason}`, async () => {
     await connect('127.0.0.2');
     for (let i = 0; i < 5; i++) await connect('127.0.0.3');
     expect(openOnes()).toEqual([0, 4, 5]);
@@ -54,7 +55,7 @@ describe('a server with too many connections', () => {
     expect(openOnes()).toEqual([0, 1, 4, 5, 6]);
   });
 
-  it('does not count closed connections', async () => {
+  it.runIf(hasLoopbackRange)(`does not count closed connections${loopbackSkipReason}`, async () => {
     await connect();
     for (let i = 0; i < 2; i++) (await connect('127.0.0.2')).destroy();
     await eventually('the connections to close', () => accepted[1]?.destroyed && accepted[2]?.destroyed);

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { expect, it, onTestFinished } from 'vitest';
+import { isLinux, linuxSkipReason } from '../../../../../test/support/linux-only.js';
 import { openMachine, openSystemHost } from '../../platform/machine/index.js';
 import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
 import { openFileCounter, ProcessLimits } from './process-limits.js';
@@ -57,7 +58,7 @@ it('a service at its limit of tasks has a share, unless that limit is a sandbox'
   expect(summary(limitsOf(files, {}))).toEqual([['shop.service', 1, '512 tasks']]);
 });
 
-it.skipIf(process.platform !== 'linux')('a real process that has used up its open files is found', async () => {
+it.runIf(isLinux)(`a real process that has used up its open files is found${linuxSkipReason}`, async () => {
   const script = 'ulimit -n 77; for fd in $(seq 3 76); do eval "exec $fd</dev/null"; done; echo ready; read -r line';
   const child = spawn('bash', ['-c', script]);
   onTestFinished(() => void child.kill());

@@ -2,13 +2,14 @@ import { spawn } from 'node:child_process';
 import { statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { isLinux, linuxSkipReason } from '../../../../../test/support/linux-only.js';
 import { Machine, telemetryAt } from './machine.fixture.js';
 import { askMountHelper } from './mount-helper.js';
 
 const volumes = '/var/lib/kubelet/pods/3fa85f64-5717-4562-b3fc-2c963f66afa6/volumes';
 const script = join(import.meta.dirname, '../../../../../charts/starling/files/mount-helper.mjs');
 
-it.skipIf(process.platform !== 'linux')('measures through the helper, and names a volume by its claim', async () => {
+it.runIf(isLinux)(`measures through the helper, and names a volume by its claim${linuxSkipReason}`, async () => {
   const machine = new Machine();
   onTestFinished(() => machine.remove());
   const mounts = [

@@ -4,6 +4,7 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { isLinux, linuxSkipReason } from '../../../../../test/support/linux-only.js';
 import { openMachine, openSystemHost } from '../../platform/machine/index.js';
 import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
 import type { Scheduler } from '../../platform/scheduler.js';
@@ -21,7 +22,7 @@ function once(emitter: Server | Socket, event: string): Promise<unknown> {
   return new Promise((resolve) => emitter.once(event, resolve));
 }
 
-describe.runIf(process.platform === 'linux')('the real kernel', () => {
+describe.runIf(isLinux)(`the real kernel${linuxSkipReason}`, () => {
   const machine = openMachine({ host: openSystemHost(), root: '', clock: new VirtualTime(), scheduler: withoutDelays });
 
   it('shows the requests that a server has read and not answered, and not the connections without a request', async () => {
