@@ -22,8 +22,12 @@ export function requireNode() {
   );
 }
 
-/** Runs `npm ci` when the packages are missing or older than the lock file. */
+/**
+ * Runs `npm ci` when the packages are missing or older than the lock file. Exits with a message on Windows, where Node.js
+ * cannot start npm without a shell, and where the demo would lack signals such as SIGSTOP.
+ */
 export function requirePackages() {
+  if (process.platform === 'win32') fail('On Windows, run Starling inside WSL 2, which `wsl --install` sets up.');
   const installed = join(root, 'node_modules', '.package-lock.json');
   if (existsSync(installed) && statSync(installed).mtimeMs >= statSync(join(root, 'package-lock.json')).mtimeMs) return;
   step('Installing packages (npm ci)', 'npm', [
