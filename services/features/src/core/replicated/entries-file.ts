@@ -1,1 +1,0 @@
-export { entriesFileOf, type KeptEntry } from '@starling/network/replicated';

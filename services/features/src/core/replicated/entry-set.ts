@@ -1,8 +1,0 @@
-export {
-  compareEntries,
-  type EntryRejection,
-  type EntryRules,
-  EntrySet,
-  isDatedAhead,
-  isExpired,
-} from '@starling/network/replicated';

@@ -1,1 +1,0 @@
-export { operatorKeySettings } from '@starling/network/replicated';

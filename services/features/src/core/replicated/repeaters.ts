@@ -1,1 +1,0 @@
-export { repeatRoundMs, roundsBeforeRepeating } from '@starling/network/replicated';

@@ -1,1 +1,0 @@
-export { followStalls, type LostTime, StallMeter } from '@starling/runtime';
