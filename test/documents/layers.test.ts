@@ -46,7 +46,7 @@ it.each([
   ['core/kind-lists.ts', 'host/jobs/node.js', 'imports upwards'],
   ['core/rules/node.ts', 'core/incidents/tracker.js', 'imports upwards'],
   ['records/fields.ts', 'core/feature.js', 'imports upwards'],
-  ['platform/scheduler.ts', 'records/fields.js', 'imports upwards'],
+  ['platform/sustained.ts', 'records/fields.js', 'imports upwards'],
   ['host/jobs/node.ts', 'core/feature.js', null],
 ])('when %s imports %s, the broken rule is: %s', (importer, imported, rule) => {
   expect(brokenRuleOf(importer, imported)).toBe(rule);

@@ -4,12 +4,12 @@
  */
 import { createHash } from 'node:crypto';
 import type { AsOf, Finding, NodeStatus } from '@starling/contract';
+import { TaskGroup, TimerScheduler } from '@starling/runtime';
 import { expect, onTestFinished, vi } from 'vitest';
 import type { ServiceCheck } from '../../../services/features/src/core/policy/check-definition.js';
 import { Graph } from '../../../services/features/src/core/causes/graph.js';
 import { OwnChecks } from '../../../services/features/src/traffic/checks/own-checks.js';
 import type { ProbeResult } from '../../../services/features/src/platform/probes/probes.js';
-import { TaskGroup, TimerScheduler } from '../../../services/features/src/platform/scheduler.js';
 import { formatState, parseState } from '../../../services/features/src/core/state.js';
 import { reportCheck } from '../../../services/features/src/traffic/checks/report.js';
 import { type SavedVotes, votesFile } from '../../../services/features/src/traffic/checks/saved-votes.js';

@@ -1,8 +1,8 @@
 import { generateKeyPairSync, sign } from 'node:crypto';
 import { type ReplicatedEntry, type Revocation, revocationsIn, revocationsKind } from '@starling/features';
 import { isEntrySignature } from '@starling/features/node';
+import { EntrySet } from '@starling/network/replicated';
 import { describe, expect, it } from 'vitest';
-import { EntrySet } from '../../../features/src/core/replicated/entry-set.js';
 import { operatorIdOf } from './keys.js';
 import { checkNameIsNotReused, findTargets, formatProgress, planEntries } from './revocation-plan.js';
 

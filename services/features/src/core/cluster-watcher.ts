@@ -4,8 +4,8 @@
  */
 import type { NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
+import type { Task } from '@starling/runtime';
 import type { FeatureContext } from './feature.js';
-import type { Task } from '../platform/scheduler.js';
 import { agreeOnReports, membersByScope, watcherCount } from '../records/kubernetes/agreement.js';
 import { lastKnownMark } from '../records/kubernetes/report-texts.js';
 import type { Cluster, OpenCluster } from '../platform/kubernetes/cluster.js';

@@ -4,7 +4,7 @@
  */
 import type { AsOf, Finding, MetricInfo, NodeStatus, RouteHandlers } from '@starling/contract';
 import type { EngineEvent, MetricDefinition, NodeId, Now, Random } from '@starling/gossip';
-import type { Log, SettingDefinition, ValidSettingValues } from '@starling/runtime';
+import type { Log, Scheduler, SettingDefinition, ValidSettingValues } from '@starling/runtime';
 import type { ApiServerProbe } from '../platform/kubernetes/api-server.js';
 import type { Graph } from './causes/graph.js';
 import type { TestTimeOf } from './causes/harm-search.js';
@@ -15,7 +15,6 @@ import type { Cluster } from '../platform/kubernetes/cluster.js';
 import type { RecordKind } from '../records/record-kind.js';
 import type { MeasurementGaps, RecordedValue, ReplicaValue, SeriesReading } from './series.js';
 import type { Machine } from '../platform/machine/machine.js';
-import type { Scheduler } from '../platform/scheduler.js';
 import type { State, StateDeclaration, StoredFile, StoredFileOptions } from './state.js';
 import type { Explanation, NamedFacts } from './rules/record.js';
 import type { BlindSpots } from './blind-spots.js';

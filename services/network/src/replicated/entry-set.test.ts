@@ -1,9 +1,9 @@
+import { type EntrySigner, type ReplicatedEntry, signEntry } from '@starling/gossip/format';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { type EntrySigner, type ReplicatedEntry, signEntry } from './entries.js';
 import { EntrySet } from './entry-set.js';
-import { isEntrySignature } from './node.js';
-import { createSigner, hourMs, notesKind as kind } from './replicated.fixture.js';
+import { isEntrySignature } from './replica.js';
+import { createSigner, hourMs, notesKind as kind } from '../../../features/src/core/replicated/replicated.fixture.js';
 
 type Signing = { signer?: EntrySigner; where?: typeof scope; nowMs?: number; previous?: ReplicatedEntry };
 

@@ -5,9 +5,9 @@
 import type { AsOf, Finding } from '@starling/contract';
 import { type ExceptionSwitch, Findings, readSinks } from '@starling/features/node';
 import type { Now } from '@starling/gossip';
+import { StallMeter } from '@starling/runtime';
 import type { GraphPart } from '../../../../services/features/src/core/causes/subject.js';
 import { Deliveries } from '../../../../services/features/src/alerting/notifications/deliveries.js';
-import { StallMeter } from '../../../../services/features/src/platform/stall-meter.js';
 import { Notifier } from '../../../../services/features/src/alerting/notifications/notifier.js';
 import { emptyState } from '../../../../services/features/src/alerting/notifications/stored-state.js';
 import type { RecordKind } from '../../../../services/features/src/records/record-kind.js';

@@ -11,12 +11,11 @@
  * s later. The third node learns of that and sends nothing.
  */
 import { limits } from '@starling/gossip';
-import { readPath, setting, type ValidSettingValues } from '@starling/runtime';
+import { readPath, setting, type Task, type ValidSettingValues } from '@starling/runtime';
 import { addScrapedMetric } from '@starling/runtime/http';
 import type { FeatureContext, Provider, Reading, RunningFeature } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { probeSettings } from '../../platform/probes/settings.js';
-import type { Task } from '../../platform/scheduler.js';
 import { checksumReadingOf } from './address-checksum.js';
 import { readHeartbeatAddress, readSinks } from './addresses.js';
 import { withRecoveringSenders } from './broken-line.js';

@@ -4,9 +4,9 @@
  */
 import type { AsOf, Finding, NodeStatus } from '@starling/contract';
 import type { Now } from '@starling/gossip';
+import { StallMeter } from '@starling/runtime';
 import type { Observation } from '../../core/incidents/outcome.js';
 import type { Problem } from '../../core/incidents/problem.js';
-import { StallMeter } from '../../platform/stall-meter.js';
 import { ProblemTracker } from '../../core/incidents/tracker.js';
 import type { Route } from '../../core/policy/sections/routes.js';
 import type { RecordKind } from '../../records/record-kind.js';

@@ -1,11 +1,11 @@
 /** Delivers due notifications through one queue for each destination, and tells the other nodes what was delivered. */
 import type { Finding } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
+import { followStalls } from '@starling/runtime';
 import type { Route } from '../../core/policy/sections/routes.js';
 import type { FeatureContext, KnownNetwork, OwnNode } from '../../core/feature.js';
 import type { FindingResults, Needs } from '../../core/needs.js';
 import { majorityClockOf } from '../../core/replicated/member-entries.js';
-import { followStalls } from '../../platform/stall-meter.js';
 import { receiverNameOf, type Sink, sinkIdOf } from './addresses.js';
 import { LostSenders, mayBeOfBrokenLine } from './broken-line.js';
 import { presentConventions } from './conventions.js';

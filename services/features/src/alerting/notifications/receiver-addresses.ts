@@ -1,9 +1,8 @@
 /** Caches the IP addresses of the notification services, so that an alert about a DNS outage can still be delivered. */
 import { isIP } from 'node:net';
-import { AddressMemory, addressMemoryLimits, isUnknownHostError } from '@starling/runtime';
+import { AddressMemory, addressMemoryLimits, isUnknownHostError, type Scheduler } from '@starling/runtime';
 import type { StoredFileOptions } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
-import type { Scheduler } from '../../platform/scheduler.js';
 
 const addressesFile: StoredFileOptions = {
   name: 'receiver-addresses.json',

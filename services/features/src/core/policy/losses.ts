@@ -4,9 +4,9 @@
  * know of such a loss, so these nodes publish it in their policy status, and every sender derives the same finding.
  */
 import { happened, inState, listOf } from '@starling/contract';
+import type { KeptEntry } from '@starling/network/replicated';
 import type { Lapse } from '../needs.js';
 import type { FinderView, FindingDraft } from '../finder.js';
-import type { KeptEntry } from '../replicated/entries-file.js';
 import type { ReplicatedEntry } from '../replicated/entries.js';
 import { describeLostItems } from './lost-items.js';
 import { policyVersionOf, unpackPolicy } from './packing.js';

@@ -15,15 +15,14 @@
  */
 import { type PolicyResponse, ProblemError } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import { type EntryRejection, operatorKeySettings } from '@starling/network/replicated';
 import { readOneOf, readPath, readText, setting, type ValidSettingValues } from '@starling/runtime';
 import { hasCrossed } from './ancestry.js';
 import { checkSettings } from './check-settings.js';
 import type { FeatureContext, Provider } from '../feature.js';
 import type { Lapse, Needs } from '../needs.js';
 import type { ReplicatedEntry } from '../replicated/entries.js';
-import type { EntryRejection } from '../replicated/entry-set.js';
 import { type Replica, replicate } from '../replicated/node.js';
-import { operatorKeySettings } from '../replicated/operator-keys.js';
 import { watchFile } from '../watch-file.js';
 import { DoubtWatcher, policyFindings } from './findings.js';
 import { currentLosses, lossFindings, lostEditsOf } from './losses.js';

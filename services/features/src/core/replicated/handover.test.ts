@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import type { EngineEvent } from '@starling/gossip';
+import type { Task } from '@starling/runtime';
 import { expect, it, vi } from 'vitest';
 import { type StateDeclaration, stored } from '../state.js';
 import { confirmedEntries } from './confirmed-entries.js';
 import { Handover, type HandoverOptions } from './handover.js';
-import type { Task } from '../../platform/scheduler.js';
 import { unused } from '../context.fixture.js';
 
 const file: StateDeclaration<unknown> = {

@@ -7,7 +7,7 @@
  * Nothing is sent at other times.
  */
 import type { EngineEvent, NodeId } from '@starling/gossip';
-import type { Task } from '../../platform/scheduler.js';
+import type { Task } from '@starling/runtime';
 import type { FeatureContext, NoSettings, Provider } from '../feature.js';
 import type { Needs } from '../needs.js';
 import { formatState, type Heir, parseState, type StateDeclaration } from '../state.js';

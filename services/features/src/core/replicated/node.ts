@@ -7,9 +7,9 @@ import {
   type Replica,
   type ReplicaOptions as NetworkOptions,
 } from '@starling/network/replicated';
+import type { Scheduler } from '@starling/runtime';
 import type { FeatureContext } from '../feature.js';
 import type { CoreOffers } from '../needs.js';
-import type { Scheduler } from '../../platform/scheduler.js';
 import type { ReplicatedEntry, ReplicatedKind } from './entries.js';
 
 export { isEntrySignature, Replica } from '@starling/network/replicated';

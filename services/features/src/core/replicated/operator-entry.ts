@@ -1,12 +1,11 @@
 /** Replicates a setting of the whole network that only an operator key may sign, such as the seeds. */
 import type { SeedsResponse } from '@starling/contract';
+import type { EntryRejection, operatorKeySettings } from '@starling/network/replicated';
 import type { ValidSettingValues } from '@starling/runtime';
 import type { FeatureContext } from '../feature.js';
 import type { Needs } from '../needs.js';
 import type { ReplicatedEntry, ReplicatedKind } from './entries.js';
-import type { EntryRejection } from './entry-set.js';
 import { type ReplicaOptions, replicate } from './node.js';
-import type { operatorKeySettings } from './operator-keys.js';
 
 export interface OperatorEntry {
   entries(): readonly ReplicatedEntry[];

@@ -1,5 +1,5 @@
+import { TimerScheduler } from '@starling/runtime';
 import { expect, it } from 'vitest';
-import { TimerScheduler } from '../../platform/scheduler.js';
 import { OwnDelay } from './own-delay.js';
 
 /** Returns the time of the service for a probe of 2 s, on a machine whose timers fire this much too late. */

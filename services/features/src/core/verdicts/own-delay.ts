@@ -2,7 +2,7 @@
  * Tells the slowness of a service from the delay that a busy machine adds to its own probes. A surge of traffic keeps the
  * probers busy just when the service is slow, so a busy prober must still report a slow service.
  */
-import type { Scheduler, Task } from '../../platform/scheduler.js';
+import type { Scheduler, Task } from '@starling/runtime';
 
 /** Returns the part of a probe's duration that the service took, or null if this process was stalled for most of it. */
 export type ServiceTimeOf = (durationMs: number) => number | null;

@@ -11,6 +11,7 @@
  *
  * Without that setting, the node only says that containers run, so that the scope line can say what is missing.
  */
+import type { Task } from '@starling/runtime';
 import type { Feature, FeatureContext, Reading, RunningFeature } from '../../core/feature.js';
 import { type ContainerStates, containerStatesKind } from '../../records/container-states.js';
 import type { ContainerRun } from '../../platform/machine/container-runs.js';
@@ -21,7 +22,6 @@ import { consumerSettings, graceSettings, publishesNames } from '../../platform/
 import { hasListenerIn, readListeners } from '../../platform/machine/sockets.js';
 import { isContainerUnit } from '../../platform/machine/unit-names.js';
 import type { Workload } from '../../platform/machine/workloads.js';
-import type { Task } from '../../platform/scheduler.js';
 import { afterBoot, ExpectedServices } from './expected-services.js';
 import { containerFindings, faultOf, takenPortGraph, unhealthyDelayMs } from './faults.js';
 import { containerRunsFile, type StoredRuns } from './stored.js';

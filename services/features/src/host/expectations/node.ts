@@ -10,14 +10,13 @@
  *
  * To stop expecting that port, a user runs `starling retire web-1 443` on any node.
  */
-import type { ValidSettingValues } from '@starling/runtime';
+import type { Task, ValidSettingValues } from '@starling/runtime';
 import { parseSubject, subjectId } from '../../core/causes/subject.js';
 import type { Feature, FeatureContext, RunningFeature } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { scanIntervalMs } from '../../platform/machine/machine.js';
 import { consumerSettings, expectationSettings, graceSettings, watchedParts } from '../../platform/machine/settings.js';
 import { probeSettings } from '../../platform/probes/settings.js';
-import type { Task } from '../../platform/scheduler.js';
 import type { State } from '../../core/state.js';
 import { entrancesKind, hostScope } from '../../records/entrances/record.js';
 import { clientFaultOf, servedPortsKind } from '../../records/served-ports.js';

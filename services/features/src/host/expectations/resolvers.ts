@@ -2,13 +2,13 @@
  * Probes the name servers of /etc/resolv.conf. Name servers that stop answering are an absence in the ledger. Name
  * servers that lose queries, are slow, or resolve only internal names are published as `ResolverHealth`.
  */
+import type { Task } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
 import type { NodeServices } from '../../core/needs.js';
 import { scanJitterMs } from '../../platform/machine/machine.js';
 import { ifUnread } from '../../platform/machine/errors.js';
 import { type DnsResult, dnsRetryMs } from '../../platform/probes/dns.js';
 import { parseResolvConf } from '../../platform/probes/resolv-conf.js';
-import type { Task } from '../../platform/scheduler.js';
 import { Sustained } from '../../platform/sustained.js';
 import { Attempts, raisedIntervalMs } from '../../core/verdicts/attempts.js';
 import { OwnDelay } from '../../core/verdicts/own-delay.js';

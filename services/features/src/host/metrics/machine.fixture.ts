@@ -2,8 +2,8 @@
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import { TimerScheduler } from '@starling/runtime';
 import { type Host, type Machine as Reader, openMachine, openSystemHost } from '../../platform/machine/index.js';
-import { TimerScheduler } from '../../platform/scheduler.js';
 import { metricId } from '@starling/gossip';
 import { startSystemTimer } from '../../../../network/src/clock.js';
 import type { RankedReading, Reading } from './reading.js';

@@ -1,6 +1,6 @@
 /** A source is whatever yields values and can fail by itself: a collector, a mount, a sensor, a text file, an exporter. */
+import { withDeadline } from '@starling/runtime';
 import { type Machine, NoAnswerError, reasonOf, Unmeasurable } from '../../platform/machine/index.js';
-import { withDeadline } from '../../platform/scheduler.js';
 
 export type SourceKind = 'collector' | 'mount' | 'sensor' | 'directory' | 'file' | 'exporter' | 'selection';
 

@@ -2,10 +2,10 @@
  * These tests simulate the DNS and API probes of several machines, and check the resulting findings, in virtual time.
  */
 import type { Finding, NodeStatus } from '@starling/contract';
+import { TaskGroup } from '@starling/runtime';
 import { beforeEach, expect, it } from 'vitest';
 import { completeFinding, type FinderView, finderViewOf, runFinders } from '../../core/finder.js';
 import type { ApiServerAnswer } from '../../platform/kubernetes/api-server.js';
-import { TaskGroup } from '../../platform/scheduler.js';
 import { parseState } from '../../core/state.js';
 import { MemoryDirectory, VirtualTime } from '../../platform/virtual-time.fixture.js';
 import type { ClusterDetails } from './details-record.js';

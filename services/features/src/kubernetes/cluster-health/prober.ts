@@ -1,9 +1,9 @@
 /** Probes the parts of the cluster from this pod, and publishes and saves their states when they change. */
 import { isDeepStrictEqual } from 'node:util';
 import { toHex } from '@starling/gossip/format';
+import type { Task } from '@starling/runtime';
 import type { FeatureContext, Reading } from '../../core/feature.js';
 import { emptyStrip } from '../../platform/probes/strip.js';
-import type { Task } from '../../platform/scheduler.js';
 import type { State } from '../../core/state.js';
 import { OwnDelay, type ServiceTimeOf } from '../../core/verdicts/own-delay.js';
 import { extendStrip } from './day-strip.js';

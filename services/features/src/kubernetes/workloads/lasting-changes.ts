@@ -3,13 +3,13 @@
  * which the watchers agree, stores them, and hands them on. A node that is elected later publishes these reports again.
  */
 import { toHex } from '@starling/gossip/format';
+import type { Task } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { currentViewOf } from '../../core/finder.js';
 import { confirmedEntries } from '../../core/replicated/confirmed-entries.js';
 import { ofCluster } from '../../core/replicated/handover.js';
 import { decodeStored, type StateDeclaration, stored } from '../../core/state.js';
-import type { Task } from '../../platform/scheduler.js';
 import { keyOf } from '../../records/kubernetes/reports.js';
 import { reportedClusters, type WorkloadReport, workloadsKind } from '../../records/kubernetes/workloads-record.js';
 import { ChangeLog } from './changes.js';

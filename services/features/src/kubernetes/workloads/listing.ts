@@ -3,6 +3,7 @@
  * somebody keeps asking. An elected watcher uses one watch for both purposes.
  */
 import { ownerOfName, type PodsResponse, ProblemError, type WorkloadsResponse } from '@starling/contract';
+import type { Scheduler, Task } from '@starling/runtime';
 import type {
   Cluster,
   ClusterWorkload,
@@ -11,7 +12,6 @@ import type {
   WorkloadWatch,
 } from '../../platform/kubernetes/cluster.js';
 import type { Amounts } from '../../platform/kubernetes/pods.js';
-import type { Scheduler, Task } from '../../platform/scheduler.js';
 import { imageNameOf } from '../../records/kubernetes/report-texts.js';
 import { podListOf, totalsByWorkload } from './pod-list.js';
 import { PodOwners } from './pod-owners.js';

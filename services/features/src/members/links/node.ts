@@ -18,10 +18,9 @@ import {
   type Now,
   untilTickMs,
 } from '@starling/gossip';
-import { readDuration, setting } from '@starling/runtime';
+import { readDuration, setting, type Task } from '@starling/runtime';
 import type { Feature, FeatureContext, Reading } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
-import type { Task } from '../../platform/scheduler.js';
 import { blame, type Reporter } from './blame.js';
 import { isNetworkFinding, meshFindings, missingZoneFindings, pairGraph } from './findings.js';
 import { lagLevelOf, LagWindow } from './lag-window.js';

@@ -7,8 +7,8 @@
  * long as a former peer stays silent.
  */
 import type { Address, ConnectionId, EngineEvent, NodeId } from '@starling/gossip';
+import type { Task } from '@starling/runtime';
 import type { Needs } from '../../core/needs.js';
-import type { Task } from '../../platform/scheduler.js';
 import { isSilent, type ListeningPeer, listeningLimits, listeningPeersKind } from '../../records/stalls.js';
 
 interface LostPeerWatch {

@@ -1,6 +1,6 @@
+import { TaskGroup } from '@starling/runtime';
 import { expect, it } from 'vitest';
 import type { FeatureContext } from '../../core/feature.js';
-import { TaskGroup } from '../../platform/scheduler.js';
 import { MemoryDirectory, VirtualTime } from '../../platform/virtual-time.fixture.js';
 import type { Stall } from '../../records/stalls.js';
 import { watchStalls } from './stall-watch.js';

@@ -1,8 +1,8 @@
 /** Publishes the stalls of this node's process. */
 import { limits } from '@starling/gossip';
+import type { LostTime } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
 import { type StateDeclaration, stored } from '../../core/state.js';
-import type { LostTime } from '../../platform/stall-meter.js';
 import { recentStalls, type Stall, stallLimits, stallsKind } from '../../records/stalls.js';
 
 const saveIntervalMs = 60_000;

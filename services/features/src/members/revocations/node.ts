@@ -8,23 +8,20 @@
  * Each node publishes a hash of the revocations that it applies. The API compares these hashes, and so can report which
  * nodes have not applied a revocation yet.
  */
-import { createHash } from 'node:crypto';
 import { inState, listOf, ProblemError, type RevocationsResponse } from '@starling/contract';
+import {
+  digestOfRevocations,
+  type EntryRejection,
+  followRevocations,
+  operatorKeySettings,
+} from '@starling/network/replicated';
 import type { ValidSettingValues } from '@starling/runtime';
 import type { Feature, FeatureContext } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import type { FindingDraft } from '../../core/finder.js';
 import type { ReplicatedEntry } from '../../core/replicated/entries.js';
-import type { EntryRejection } from '../../core/replicated/entry-set.js';
 import { replicate } from '../../core/replicated/node.js';
-import { operatorKeySettings } from '../../core/replicated/operator-keys.js';
-import {
-  type Revocation,
-  revocationsAppliedKind,
-  revocationsIn,
-  revocationsKind,
-  subjectOfRevocation,
-} from './record.js';
+import { revocationsAppliedKind, revocationsIn, revocationsKind } from './record.js';
 import { quietIf } from '../../core/quiet.js';
 
 const settings = operatorKeySettings;
@@ -44,18 +41,11 @@ export const revocationsFeature: Feature<typeof settings, OwnNeeds> = {
   settings,
   async start(context) {
     const { self, log } = context;
-    let digest = digestOf([]);
-    const apply = (entries: readonly ReplicatedEntry[]): void => {
-      const revocations = revocationsIn(entries);
-      if (digestOf(revocations) === digest) return;
-      digest = digestOf(revocations);
-      context.setRevoked({
-        nodes: revocations.flatMap(({ node }) => node ?? []),
-        keys: revocations.flatMap(({ key }) => key ?? []),
-      });
+    const apply = followRevocations((revoked, digest, count) => {
+      context.setRevoked(revoked);
       context.publish(revocationsAppliedKind, digest, { isUrgent: true });
-      log.info({ revocations: revocations.length }, 'Revocations applied');
-    };
+      log.info({ revocations: count }, 'Revocations applied');
+    });
     const replica = await replicate(context, {
       kind: revocationsKind,
       maySign: (signer) => context.settings.operatorKeys.includes(signer),
@@ -78,11 +68,6 @@ export const revocationsFeature: Feature<typeof settings, OwnNeeds> = {
   },
 };
 
-function digestOf(revocations: readonly Revocation[]): string {
-  const subjects = revocations.map(subjectOfRevocation).sort();
-  return createHash('sha256').update(subjects.join('\n')).digest('hex').slice(0, 16);
-}
-
 function parseEntry(text: string | undefined): ReplicatedEntry {
   const [entry, ...others] = revocationsKind.decode(Buffer.from(text ?? '', 'base64url')) ?? [];
   if (entry !== undefined && others.length === 0) return entry;
@@ -91,7 +76,8 @@ function parseEntry(text: string | undefined): ReplicatedEntry {
 
 function describe({ self, network, nodesWithout }: Context, entries: readonly ReplicatedEntry[]): RevocationsResponse {
   const revocations = revocationsIn(entries);
-  const [digest, emptyDigest] = [digestOf(revocations), digestOf([])];
+  const digest = digestOfRevocations(revocations);
+  const emptyDigest = digestOfRevocations([]);
   const tooOld = new Set(nodesWithout(revocationsKind.number));
   const members = network.statuses().filter(({ state }) => state !== 'left');
   const pending = members

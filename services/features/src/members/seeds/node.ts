@@ -7,12 +7,13 @@
  * pods of a network that also has hosts keep their Kubernetes Service as a seed.
  */
 import { ProblemError, type SeedsResponse } from '@starling/contract';
+import { seedListIn } from '@starling/gossip/format';
+import { operatorKeySettings } from '@starling/network/replicated';
 import type { Feature } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import type { ReplicatedEntry } from '../../core/replicated/entries.js';
 import { replicateOperatorEntry } from '../../core/replicated/operator-entry.js';
-import { operatorKeySettings } from '../../core/replicated/operator-keys.js';
-import { type SeedList, seedListCodec, seedsEntryKey, seedsKind } from '../../core/seed-list.js';
+import { seedsKind } from '../../core/seed-list.js';
 
 export const seedsFeature: Feature<typeof operatorKeySettings, Needs<'noteLapse' | 'nodesWithout' | 'setSeeds'>> = {
   settings: operatorKeySettings,
@@ -45,11 +46,6 @@ export const seedsFeature: Feature<typeof operatorKeySettings, Needs<'noteLapse'
     };
   },
 };
-
-function seedListIn(entries: readonly ReplicatedEntry[]): SeedList | null {
-  const entry = entries.find(({ key }) => key === seedsEntryKey);
-  return entry === undefined ? null : seedListCodec.decode(entry.value);
-}
 
 function parseEntry(text: string | undefined): ReplicatedEntry {
   const [entry] = seedsKind.decode(Buffer.from(text ?? '', 'base64url')) ?? [];

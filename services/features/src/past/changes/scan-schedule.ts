@@ -6,11 +6,11 @@
  * files change all the time. Surveys follow the start of the node and new software, so a calm machine is never scanned.
  */
 import { TokenBucket } from '@starling/gossip';
+import type { Task } from '@starling/runtime';
 import { scanBlindSpots } from '../../core/blind-spots.js';
 import type { FeatureContext } from '../../core/feature.js';
 import { ifUnread } from '../../platform/machine/errors.js';
 import { purposeOf } from '../../platform/machine/unit-names.js';
-import type { Task } from '../../platform/scheduler.js';
 import { FileScan } from './file-scan.js';
 import { scanLimits } from './local-files.js';
 import type { JournalEntry } from './record.js';

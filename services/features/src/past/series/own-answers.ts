@@ -1,8 +1,8 @@
 /** Answers questions from this node's store, one at a time, and within a quota of work for each asker. */
 import { combinationOf } from '@starling/contract';
 import { BoundedMap, limits, type NodeId, TokenBucket } from '@starling/gossip';
+import type { Scheduler } from '@starling/runtime';
 import type { Needs } from '../../core/needs.js';
-import type { Scheduler } from '../../platform/scheduler.js';
 import { lackingStepsOf } from './incomplete.js';
 import { type Labels, matchesFilter } from './label-filter.js';
 import { commonestUnit, hashOfName, largestFirst, lineNameOf, LineTotals } from './lines.js';

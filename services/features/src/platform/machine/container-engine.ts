@@ -3,7 +3,7 @@
  * The list of containers says what runs, and the stream of events says how a run has ended. While the engine does not answer,
  * the last known state holds.
  */
-import type { Task } from '../scheduler.js';
+import type { Task } from '@starling/runtime';
 import { type ContainerRun, isServiceRun, newRun, runAfter, runAsListed } from './container-runs.js';
 import {
   type EngineEvent,

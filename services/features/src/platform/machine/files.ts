@@ -8,7 +8,7 @@
  * A reader whose empty result would pass for "no fault" returns a `Result` instead: its data, or the reason why it has none.
  */
 import type { Now } from '@starling/gossip';
-import type { Scheduler } from '../scheduler.js';
+import type { Scheduler } from '@starling/runtime';
 import { isAbsence, orUnknown, ReadError, reasonOf, Unmeasurable } from './errors.js';
 import type { FileStatus, Host, ReadOptions } from './host.js';
 

@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Finding, type NodeStatus, startMsOf, zoneOf } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import { canonicalIp } from '@starling/runtime';
+import { canonicalIp, type Task } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { type FinderView, finderViewOf, type FindingDraft } from '../../core/finder.js';
@@ -38,7 +38,6 @@ import {
 } from './record.js';
 import { maxChecks } from '../../core/policy/limits.js';
 import { maxListedEntrances } from '../../records/entrances/record.js';
-import type { Task } from '../../platform/scheduler.js';
 import type { State } from '../../core/state.js';
 import { OwnDelay } from '../../core/verdicts/own-delay.js';
 import type { SavedVotes } from './saved-votes.js';

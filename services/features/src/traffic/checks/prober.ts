@@ -1,10 +1,10 @@
 /** Runs the service checks that are assigned to this node, and keeps the latest result of each check. */
 import type { Now } from '@starling/gossip';
+import type { Task as ScheduledTask } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { isConclusive, isFailure, isResolverFailure } from '../../platform/probes/outcomes.js';
 import type { ProbeResult } from '../../platform/probes/probes.js';
-import type { Task as ScheduledTask } from '../../platform/scheduler.js';
 import { Attempts } from '../../core/verdicts/attempts.js';
 import type { OwnDelay, ServiceTimeOf } from '../../core/verdicts/own-delay.js';
 import { goodQuality, hasLevelChanged, type Quality } from '../../core/verdicts/quality.js';

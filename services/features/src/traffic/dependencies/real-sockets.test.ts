@@ -2,10 +2,10 @@
 import { spawnSync } from 'node:child_process';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import type { Scheduler } from '@starling/runtime';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { readTcpSockets } from '../../platform/machine/connections.js';
 import { openMachine, openSystemHost } from '../../platform/machine/index.js';
-import type { Scheduler } from '../../platform/scheduler.js';
 import { VirtualTime } from '../../platform/virtual-time.fixture.js';
 import { sortIntoFlows } from './flows.js';
 import { readOwnedSockets, readSilence } from './ss.js';

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { NodeStatus } from '@starling/contract';
 import type { EngineEvent } from '@starling/gossip';
-import { createLog } from '@starling/runtime';
+import { createLog, TaskGroup } from '@starling/runtime';
 import type { RunningFeature } from '../../core/feature.js';
 import { contextOf, settingsOf, unused } from '../../core/context.fixture.js';
 import { type FinderView, type FindingDraft, finderViewOf } from '../../core/finder.js';
@@ -10,7 +10,6 @@ import type { RecordKind } from '../../records/record-kind.js';
 import type { ReadOptions } from '../../platform/machine/host.js';
 import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
 import type { ProbeRequest, ProbeResult } from '../../platform/probes/probes.js';
-import { TaskGroup } from '../../platform/scheduler.js';
 import { servedPortsKind, tagOf } from '../../records/served-ports.js';
 import { MemoryDirectory, VirtualTime } from '../../platform/virtual-time.fixture.js';
 import { dependenciesFeature } from './node.js';

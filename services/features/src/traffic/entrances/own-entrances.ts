@@ -5,6 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import type { Task } from '@starling/runtime';
 import type { SubjectId } from '../../core/causes/subject.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import type { Needs } from '../../core/needs.js';
@@ -20,7 +21,6 @@ import {
 } from '../../records/entrances/record.js';
 import type { ProbeRequest, ProbeResult } from '../../platform/probes/probes.js';
 import { restartsKind } from '../../records/restarts-record.js';
-import type { Task } from '../../platform/scheduler.js';
 import type { State } from '../../core/state.js';
 import type { Assignment } from '../checks/assignment.js';
 import { DeadEnds, type SuccessesOf } from './dead-ends.js';

@@ -12,14 +12,13 @@
 import type { Finding } from '@starling/contract';
 import type { ConnectionId, EngineEvent } from '@starling/gossip';
 import type { NodeId } from '@starling/gossip/format';
-import { canonicalIp } from '@starling/runtime';
+import { canonicalIp, type Task } from '@starling/runtime';
 import { subjectId } from '../../core/causes/subject.js';
 import type { Needs } from '../../core/needs.js';
 import { kindOf } from '../../core/finding-kinds.js';
 import { type State, type StateDeclaration, stored } from '../../core/state.js';
 import { isLoopback } from '../../platform/machine/connections.js';
 import { isUnreached, type ProbeOutcome } from '../../platform/probes/outcomes.js';
-import type { Task } from '../../platform/scheduler.js';
 import { maxReachedPorts, reachedPortsKind } from '../../records/entrances/reached-ports.js';
 import { entrancesKind, hostScope, isFailing } from '../../records/entrances/record.js';
 import { tagOf } from '../../records/served-ports.js';

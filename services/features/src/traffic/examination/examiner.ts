@@ -1,6 +1,7 @@
 /** Decides which services of this machine are examined and when, and publishes their reports. */
 import { startMsOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import type { Task } from '@starling/runtime';
 import type { Graph } from '../../core/causes/graph.js';
 import { parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.js';
 import type { Needs } from '../../core/needs.js';
@@ -9,7 +10,6 @@ import { podEdgesKind } from '../../records/kubernetes/pod-edges.js';
 import { localServicesKind } from '../../records/local-services.js';
 import { ifUnread, scanIntervalMs } from '../../platform/machine/index.js';
 import { isContainerUnit, isWorkloadUnit, publicUnitName, workloadUnitOf } from '../../platform/machine/unit-names.js';
-import type { Task } from '../../platform/scheduler.js';
 import { servedPortsKind } from '../../records/served-ports.js';
 import { hasSignOfFault, reportLimits, type ServiceReport, serviceReportsKind } from '../../records/service-reports.js';
 import type { LogJudge } from './log-judge.js';

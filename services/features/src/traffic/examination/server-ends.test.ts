@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Scheduler } from '@starling/runtime';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { isLinux, linuxSkipReason } from '../../../../../test/support/linux-only.js';
 import { openMachine, openSystemHost } from '../../platform/machine/index.js';
 import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
-import type { Scheduler } from '../../platform/scheduler.js';
 import { VirtualTime } from '../../platform/virtual-time.fixture.js';
 import { ServerEnds } from './server-ends.js';
 

@@ -3,9 +3,9 @@
  * server. An accepted connection may be idle or waiting, so unusually many lasting connections only make their server a
  * suspect.
  */
+import type { Scheduler } from '@starling/runtime';
 import type { Result } from '../../platform/machine/files.js';
 import type { UnixListener } from '../../platform/machine/unix-sockets.js';
-import type { Scheduler } from '../../platform/scheduler.js';
 import { type UnixClients, unixPort } from '../../records/service-reports.js';
 import { Lasting } from './lasting.js';
 import type { Connection } from './sockets.js';

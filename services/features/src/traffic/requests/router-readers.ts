@@ -5,10 +5,10 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { gapReasonOf, groupBy } from '@starling/contract';
+import { withDeadline } from '@starling/runtime';
 import { noteBlindSpot, notePartialRead, noteRead } from '../../core/blind-spots.js';
 import type { FeatureContext } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
-import { withDeadline } from '../../platform/scheduler.js';
 import { type CounterLabel, type CountGap, type CountSource, type SourceReading, stepMs } from './counts.js';
 import type { RouterCounts } from './own-counters.js';
 import type { Router } from './router.js';
