@@ -1,7 +1,7 @@
 /** The settings that every member has, whether it is a node or a program that embeds the network. */
 import { isIP } from 'node:net';
 import { hostname } from 'node:os';
-import { type Address, type Result, truncateText } from '@starling/gossip';
+import { type Address, modeLabel, type Result, truncateText } from '@starling/gossip';
 import {
   canonicalIp,
   describeJoinedLabels,
@@ -127,6 +127,9 @@ export interface NetworkSettings {
 export function readNetworkSettings(values: Values, errors: string[], warnings: string[]): NetworkSettings | null {
   const joinedLabels = describeJoinedLabels(values.labels ?? {});
   if (joinedLabels !== null) warnings.push(`STARLING_LABELS: ${joinedLabels}`);
+  const { [modeLabel]: givenMode, ...labels } = values.labels ?? {};
+  if (givenMode !== undefined)
+    warnings.push(`STARLING_LABELS: ${modeLabel} is ignored, because Starling sets that label`);
   const advertise = readAdvertise(withoutUndialable(values, warnings), errors);
   if (errors.length > 0) return null;
   const valid = values as ValidValues;
@@ -146,7 +149,7 @@ export function readNetworkSettings(values: Values, errors: string[], warnings: 
         : ({ type: 'ratio', ratio: valid.connectionRatio } as const),
     sampleIntervalMs: valid.sampleInterval ?? 1_000,
     isIdleEnabled: valid.sampleInterval === null,
-    labels: valid.labels,
+    labels,
   };
 }
 

@@ -1,21 +1,13 @@
 /** The order in which the parts of a node start. They stop in the opposite order. `wiring/` connects each part. */
 import { readFileSync } from 'node:fs';
-import {
-  Findings,
-  openMachine,
-  openReceiverClient,
-  openSystemHost,
-  withOwnAddress,
-  openSystemProbes,
-} from '@starling/features/node';
-import { nodeFeatures } from '@starling/features/node-features';
+import { openMachine, openSystemHost, withOwnAddress } from '@starling/features/node';
 import { formatHostPort } from '@starling/runtime';
 import { createRandom, openIdentity, readSeeds, StateFile, systemClock, systemScheduler } from '@starling/network';
 import { blockFilesIn } from './block-files.js';
 import { DeprecatedFields } from './api/deprecated-fields.js';
 import { withListenErrors } from './errors.js';
-import { IncidentKeeper } from './incident-keeper.js';
-import type { Settings } from './settings.js';
+import type { Settings } from './own-settings.js';
+import { telemetryOnlyMode } from './telemetry-only.js';
 import { UnsavedFiles } from './unsaved-files.js';
 import type { NodeBase } from './wiring/base.js';
 import type { ProcessContext } from './wiring/resources.js';
@@ -24,6 +16,7 @@ import { createGossip } from './wiring/gossip.js';
 import { openKubernetesApi, readNodeLabels } from './wiring/kubernetes.js';
 import { startMeasuring } from './wiring/measuring.js';
 import { MetricsEndpoint } from './wiring/metrics-endpoint.js';
+import type { OnStop, RunningMode } from './wiring/mode.js';
 import { systemPlatform } from './wiring/platform.js';
 
 export interface RunningNode {
@@ -46,6 +39,7 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
     else context.log.warn(`The node runs, but cannot save its incarnation: ${error.message}`);
   });
   try {
+    const mode = settings.isTelemetryOnly ? telemetryOnlyMode : (await import('./monitor.js')).monitorMode;
     const clock = systemClock;
     const kubernetesApi = await openKubernetesApi(settings);
     const scheduler = systemScheduler;
@@ -59,12 +53,12 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
       clock,
       scheduler,
       machine: openMachine({ host, root: hostRoot, clock, scheduler }),
-      probes: openSystemProbes(version),
+      mode,
+      ...mode.openClients(version),
       random: createRandom(),
       storage: (file) => new StateFile({ ...file, dataDir: settings.dataDir, log: context.log }),
       blockStorage: blockFilesIn(settings.dataDir),
       otherUnsavedFiles: () => (isIncarnationUnsaved ? ['incarnation'] : []),
-      openReceiverTransport: openReceiverClient,
       platform: systemPlatform,
       kubernetesApi,
     };
@@ -94,7 +88,7 @@ export async function startNode(base: NodeBase): Promise<RunningNode> {
   }
 }
 
-async function startParts(base: NodeBase, unsaved: UnsavedFiles, onStop: (stop: Stop) => void): Promise<void> {
+async function startParts(base: NodeBase, unsaved: UnsavedFiles, onStop: OnStop): Promise<void> {
   const { settings, identity, version, clock, platform, log } = base;
   // A mistake in the seeds ends the start before the node waits for its certificate.
   readSeeds(settings);
@@ -112,6 +106,8 @@ async function startParts(base: NodeBase, unsaved: UnsavedFiles, onStop: (stop: 
   );
   onStop(() => measuring.stop());
 
+  // The features may cause events while they start.
+  let runningMode: RunningMode | null = null;
   const { member, engine, driver, view, revoked, memory, setSeeds, kubernetes } = createGossip(base, {
     certificates,
     labels: labels(),
@@ -121,35 +117,15 @@ async function startParts(base: NodeBase, unsaved: UnsavedFiles, onStop: (stop: 
       base.onWork?.(now.monotonicMs);
       endpoint.metrics.onEvent(event);
       features.onEvent(event, now);
-      if (event.type === 'views-compared') incidents.tick(now);
-      if (event.type === 'slowdown-changed') incidents.slowdown = event.factor;
+      runningMode?.onEvent?.(event, now);
     },
   });
   onStop(() => kubernetes?.stop());
 
-  const findings = new Findings(view, base.exceptions);
-  const incidents = new IncidentKeeper({
-    findings,
-    view,
-    storage: base.storage,
-    scheduler: base.scheduler,
-    clock: base.clock,
-  });
-  await incidents.start();
-  onStop(() => incidents.stop(clock.now()));
-  onStop(() => features.stop());
   const { registry } = endpoint.metrics;
-  const { checks } = await features.start(base.features ?? nodeFeatures, findings, base, {
-    labels,
-    engine,
-    driver,
-    view,
-    memory,
-    revoked,
-    setSeeds,
-    certificates,
-    registry,
-  });
+  const dependencies = { labels, engine, driver, view, memory, revoked, setSeeds, certificates, registry };
+  runningMode = await base.mode.start(base, features, dependencies, onStop);
+  const { findings, checks } = runningMode;
 
   const deprecated = settings.deprecatedFields ? new DeprecatedFields(view, clock) : undefined;
   onStop(() => deprecated?.close());

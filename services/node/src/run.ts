@@ -4,7 +4,8 @@ import { createLog, ignoreSignals, LogOutput, settingsHelp, skippedSignals, V8Tu
 import closeWithGrace from 'close-with-grace';
 import { composeNode } from './compose.js';
 import { exitCodes, StartError } from './errors.js';
-import { readSettings, settingDefinitions, withoutSecrets } from './settings.js';
+import { asksForTelemetryOnly, withoutSecrets } from './own-settings.js';
+import { readTelemetryOnlySettings } from './telemetry-only.js';
 
 /**
  * The process exits after this time even if the node has not stopped. A stop usually takes less than 2 s, but a machine
@@ -20,10 +21,14 @@ const stopping = new AbortController();
 const output = new LogOutput(process.stdout);
 
 async function main(): Promise<void> {
-  const help = settingsHelp(settingDefinitions, process.argv.slice(2));
+  const args = process.argv.slice(2);
+  // The monitor loads before V8's flags change, because V8 rejects the code cache of other flags.
+  const needsMonitor = args.includes('--help') || !asksForTelemetryOnly(process.env, args);
+  const monitor = needsMonitor ? await import('./monitor.js') : null;
+  const help = monitor && settingsHelp(monitor.settingDefinitions, args);
   if (help !== null) return void process.stdout.write(help);
   const v8Tuning = new V8Tuning();
-  const settings = readSettings(process.env, process.argv.slice(2));
+  const settings = (monitor?.readSettings ?? readTelemetryOnlySettings)(process.env, args);
   const log = createLog(settings.log, output);
   log.info(withoutSecrets(settings), 'Settings');
   for (const warning of settings.warnings) log.warn(warning);

@@ -1,5 +1,9 @@
+import { settingsOfList } from '@starling/features/node';
+import { telemetryFeatures } from '@starling/features/telemetry-features';
 import { describe, expect, it } from 'vitest';
-import { readSettings, withoutSecrets } from './settings.js';
+import { monitorSettingNames } from './monitor-setting-names.js';
+import { ownSettings, withoutSecrets } from './own-settings.js';
+import { readSettings, settingDefinitions } from './settings.js';
 
 const required = { STARLING_CERTIFICATE_DIR: '/c', STARLING_TRUST_DIR: '/t' };
 
@@ -169,5 +173,44 @@ describe('readSettings', () => {
     });
     for (const name of ['REQUEST_POD_UID', 'REQUEST_NAMESPACE', 'REQUEST_ISSUER'])
       expect(message).toContain(`STARLING_${name} must be set`);
+  });
+});
+
+describe('STARLING_TELEMETRY_ONLY', () => {
+  const telemetryOnly = { ...required, STARLING_TELEMETRY_ONLY: 'true' };
+
+  it('accepts exactly the settings of a full node', () => {
+    const known = [...Object.values(ownSettings), ...Object.values(settingsOfList(telemetryFeatures))];
+    const others = Object.values(settingDefinitions).filter((definition) => !known.includes(definition));
+    expect(monitorSettingNames).toEqual(others.map(({ name }) => name).sort());
+  });
+
+  it("names the monitor's settings in one warning, and keeps none of their values", () => {
+    const settings = readSettings(
+      { ...telemetryOnly, STARLING_NOTIFY: 'slack:https://chat.example/secret\nhttps://hook.example/secret' },
+      ['--probes', 'true', '--docker=tcp://127.0.0.1:2375'],
+    );
+    expect(settings.warnings).toEqual([
+      'These settings have no effect, because STARLING_TELEMETRY_ONLY is true: STARLING_NOTIFY, STARLING_PROBES, STARLING_DOCKER',
+    ]);
+    expect(JSON.stringify(settings)).not.toMatch(/secret|2375/);
+    expect(readSettings(required, ['--probes', 'true', '--telemetry-only', 'true']).isTelemetryOnly).toBe(true);
+    expect(readSettings(telemetryOnly, []).warnings).toEqual([]);
+  });
+
+  it('still rejects a misspelt setting and an invalid value', () => {
+    expect(errorsOf({ ...telemetryOnly, STARLING_NOTIFI: 'x' })).toContain('did you mean STARLING_NOTIFY?');
+    expect(errorsOf({ ...required, STARLING_TELEMETRY_ONLY: 'perhaps' })).toContain('STARLING_TELEMETRY_ONLY: ');
+  });
+
+  it('is the only way to set the label starling.mode', () => {
+    const labels = { STARLING_LABELS: 'zone=a,starling.mode=library' };
+    const full = readSettings({ ...required, ...labels }, []);
+    expect(full.labels).toEqual({ zone: 'a' });
+    expect(full.warnings).toEqual(['STARLING_LABELS: starling.mode is ignored, because Starling sets that label']);
+    expect(readSettings({ ...telemetryOnly, ...labels }, []).labels).toEqual({
+      zone: 'a',
+      'starling.mode': 'telemetry',
+    });
   });
 });

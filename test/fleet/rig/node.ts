@@ -14,7 +14,9 @@ import { jsonPieces } from '../../../services/node/src/api/json-body.js';
 import { clusterTagOf } from '../../../services/network/src/certificates/credential.js';
 import type { NodeCertificates } from '../../../services/node/src/certificates/certificates.js';
 import { type RunningNode, startNode } from '../../../services/node/src/compose.js';
+import { monitorMode } from '../../../services/node/src/monitor.js';
 import { readSettings } from '../../../services/node/src/settings.js';
+import { telemetryOnlyMode } from '../../../services/node/src/telemetry-only.js';
 import type { NodeBase } from '../../../services/node/src/wiring/base.js';
 import type { Platform } from '../../../services/node/src/wiring/platform.js';
 import {
@@ -194,8 +196,10 @@ export class NodeService extends Service {
       this.log.push(line);
       if (/^\{"level":"(?:error|fatal)"/.test(line)) fleet.errors.push(`${name}: ${line}`);
     };
+    const settings = readSettings({ ...own, ...this.settings }, []);
     return {
-      settings: readSettings({ ...own, ...this.settings }, []),
+      settings,
+      mode: settings.isTelemetryOnly ? telemetryOnlyMode : monitorMode,
       version: this.version,
       identity: {
         nodeId: key.id,

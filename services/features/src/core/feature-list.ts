@@ -51,3 +51,8 @@ export function listFeatures<Features extends FeatureTable, Evaluator = unknown>
 ): FeatureList<Evaluator> {
   return { features, connect: (start, node, evaluator) => connect(start as Starters<Features>, node, evaluator) };
 }
+
+/** Returns the settings that the features of a list declare, by their keys. */
+export function settingsOfList({ features }: Pick<FeatureList, 'features'>): SettingTable {
+  return Object.fromEntries(Object.values(features).flatMap(({ settings = {} }) => Object.entries(settings)));
+}

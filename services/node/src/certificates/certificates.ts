@@ -2,7 +2,7 @@
 import { CertificateError } from '@starling/runtime/certificates';
 import { type CertificateSource, openFilesSource, type SourceOptions } from '@starling/network';
 import { StartError } from '../errors.js';
-import type { Settings } from '../settings.js';
+import type { Settings } from '../own-settings.js';
 import { openRequestSource, type RequestSourceOptions } from './request-source.js';
 
 export type { CertificateSource, NodeCertificates } from '@starling/network';

@@ -6,7 +6,7 @@ import { type Application, type CertificateSource, Member } from '@starling/netw
 import type { Kubernetes } from '../kubernetes/kubernetes.js';
 import { EventLog, logKeyUse } from '../metrics/event-log.js';
 import { IsolationLog } from '../metrics/isolation-log.js';
-import type { Settings } from '../settings.js';
+import type { Settings } from '../own-settings.js';
 import { NetworkState } from '../view/network-state.js';
 import type { NodeBase } from './base.js';
 import { startKubernetes } from './kubernetes.js';

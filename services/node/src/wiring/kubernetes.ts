@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '@starling/features/node';
 import type { Kubernetes, KubernetesApi } from '../kubernetes/kubernetes.js';
-import type { Settings } from '../settings.js';
+import type { Settings } from '../own-settings.js';
 import type { NetworkState } from '../view/network-state.js';
 import type { NodeBase } from './base.js';
 

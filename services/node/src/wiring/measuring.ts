@@ -11,7 +11,7 @@ import {
 } from '@starling/features/node';
 import { fromMultiple, metricId, toMultiple } from '@starling/gossip';
 import { Sampler } from '../sampler.js';
-import type { Settings } from '../settings.js';
+import type { Settings } from '../own-settings.js';
 import type { NodeBase } from './base.js';
 
 export interface Measuring {

@@ -4,7 +4,7 @@ import type { Log } from '@starling/runtime';
 import type { Random } from '@starling/gossip';
 import type { Clock, Identity } from '@starling/network';
 import type { KubernetesApi } from '../kubernetes/kubernetes.js';
-import type { Settings } from '../settings.js';
+import type { Settings } from '../own-settings.js';
 
 /** What the process provides to the node. */
 export interface ProcessContext {

@@ -7,7 +7,6 @@
  * often its process stalls, and measures whether another node has the same name.
  */
 import type { RejectionReason } from '@starling/gossip';
-import { readBoolean, setting } from '@starling/runtime';
 import type { Feature } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { expiryRemedyOf, renewalSettings, renewerOf } from '../../core/rules/certificates.js';
@@ -17,7 +16,7 @@ import { notificationsKind } from '../../records/notification-records.js';
 import { listeningPeersKind, recentStalls } from '../../records/stalls.js';
 import { catchingUpFindings, withoutAbsencesWhileCatchingUp } from './catching-up.js';
 import { cutOffGraph } from './cut-off.js';
-import { ephemeralKind } from '../../core/ephemeral.js';
+import { announceEphemeral, ephemeralSettings } from './ephemeral.js';
 import { type OwnRenewal, withFailedRenewals, withoutUnreadyNodes } from './failed-renewals.js';
 import { excusedAbsences, membershipFindings, plannedAbsences, withDelay } from './findings.js';
 import { flappingFindings, flappingGraph, outagesKind } from './flapping.js';
@@ -43,12 +42,7 @@ const settings = {
   ...daemonSetSettings,
   ...graceSettings,
   ...renewalSettings,
-  isEphemeral: setting(
-    'EPHEMERAL',
-    'false',
-    readBoolean,
-    'For machines that come and go. A clean stop retires this node, and a host may vanish while nothing needs it.',
-  ),
+  ...ephemeralSettings,
 } as const;
 
 export const membershipFeature: Feature<
@@ -72,9 +66,7 @@ export const membershipFeature: Feature<
     retireSelf,
     machine,
   }) => {
-    if (isEphemeral) retireSelf();
-    // Kubernetes stops a pod cleanly, so a pod that vanishes is a fault.
-    if (isEphemeral && machine.host.system.container !== 'pod') publish(ephemeralKind, true);
+    if (isEphemeral) announceEphemeral({ machine, publish, retireSelf });
     forgetVanishedMachines({ clock, scheduler, random, lastFindings, retire });
     /** The records that this node has rejected recently, counted by reason. `lastMs` is on the monotonic clock. */
     const rejections = new Map<RejectionReason, RejectionSeries & { readonly lastMs: number }>();

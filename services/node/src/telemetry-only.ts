@@ -1,0 +1,48 @@
+/**
+ * The mode of a node with `STARLING_TELEMETRY_ONLY=true`. Such a node measures its machine, gossips and serves its view, but
+ * has no findings. It does not open the monitor's files, so they are unchanged when the monitor is switched on again.
+ */
+import { settingsOfList } from '@starling/features/node';
+import { telemetryFeatures } from '@starling/features/telemetry-features';
+import { type SettingDefinition, variableOf } from '@starling/runtime';
+import { monitorSettingNames } from './monitor-setting-names.js';
+import { type Environment, readSettingsWith, type Settings } from './own-settings.js';
+import type { NodeMode } from './wiring/mode.js';
+
+export const telemetryOnlyMode: NodeMode = {
+  openClients: () => ({
+    probes: { probe: refuseToSend, queryDns: refuseToSend },
+    openReceiverTransport: refuseToSend,
+  }),
+  start: async (base, features, dependencies, onStop) => {
+    onStop(() => features.stop());
+    await features.start(telemetryFeatures, { add: () => undefined }, base, dependencies);
+    const none = [] as const;
+    return { findings: { recent: () => none, lastKnown: () => none, incidents: () => none } };
+  },
+};
+
+function refuseToSend(): never {
+  throw new Error('A node with telemetry only sends no probe and no message.');
+}
+
+/** Accepts the monitor's settings with any value, and names them in one warning. @throws StartError */
+export function readTelemetryOnlySettings(environment: Environment, args: readonly string[]): Settings {
+  const unused = Object.fromEntries(monitorSettingNames.map((name) => [name, unusedSetting(name)]));
+  const settings = readSettingsWith({ ...settingsOfList(telemetryFeatures), ...unused }, environment, args);
+  const given = monitorSettingNames.filter((name) => settings.features[name] !== null);
+  // Only the monitor asks the container engine.
+  if (settings.telemetry.docker !== null) given.push('DOCKER');
+  const warning = `These settings have no effect, because STARLING_TELEMETRY_ONLY is true: ${given.map(variableOf).join(', ')}`;
+  return {
+    ...settings,
+    telemetry: { ...settings.telemetry, docker: null },
+    features: Object.fromEntries(Object.entries(settings.features).filter(([key]) => !(key in unused))),
+    warnings: given.length === 0 ? settings.warnings : [...settings.warnings, warning],
+  };
+}
+
+/** The value is dropped, since it may be a secret. A setting whose value is a list may have several lines. */
+function unusedSetting(name: string): SettingDefinition<readonly never[]> {
+  return { name, fallback: null, isRequired: false, isText: true, read: () => ({ ok: true, value: [] }), meaning: '' };
+}

@@ -1,0 +1,27 @@
+/** The difference between a full node (monitor.ts) and a node with telemetry only (telemetry-only.ts). */
+import type { ListOffers } from '@starling/features/node';
+import type { EngineEvent, Now } from '@starling/gossip';
+import type { FindingsReader } from '../network-reader.js';
+import type { NodeBase } from './base.js';
+import type { FeatureDependencies, RunningFeatures } from './features.js';
+import type { NodeResources } from './resources.js';
+
+export type OnStop = (stop: () => Promise<void> | void) => void;
+
+export interface NodeMode {
+  /** Returns the real clients with which features send probes and messages. */
+  readonly openClients: (version: string) => Pick<NodeResources, 'probes' | 'openReceiverTransport'>;
+  /** Starts the features, and the parts that evaluate them. @throws StartError */
+  readonly start: (
+    base: NodeBase,
+    features: RunningFeatures,
+    dependencies: FeatureDependencies,
+    onStop: OnStop,
+  ) => Promise<RunningMode>;
+}
+
+export interface RunningMode extends Pick<ListOffers, 'checks'> {
+  readonly findings: FindingsReader;
+  /** Called for each event of the engine, after the features. */
+  readonly onEvent?: (event: EngineEvent, now: Now) => void;
+}
