@@ -87,11 +87,11 @@ export default defineConfig({
         timeoutMs: 240_000,
         properties: true,
       }),
-      project('simulation', ['test/protocol/{simulation,scenarios}/**/*.test.ts'], {
-        timeoutMs: 600_000,
+      // The stage `fleet` has only this project. Another would need new workers, whose start can time out at a low priority.
+      project('fleet', ['test/fleet/**/*.test.ts', 'test/protocol/{simulation,scenarios}/**/*.test.ts'], {
+        timeoutMs: 2_400_000,
         computing: true,
       }),
-      project('fleet', ['test/fleet/**/*.test.ts'], { timeoutMs: 1_800_000, computing: true }),
       project('conformance', ['test/processes/conformance/**/*.test.ts'], { timeoutMs: 60_000, isolated: true }),
       project('integration', ['test/processes/integration/**/*.test.ts'], { timeoutMs: 180_000, nodes: true }),
       project('ui', ['test/processes/ui/**/*.test.ts'], { timeoutMs: 180_000, isolated: true, nodes: true }),

@@ -1,7 +1,7 @@
 /**
  * The stages of the tests. `npm test` runs the first stage, `.ci/run` the stages of the gate, and `.ci/run --all` every stage.
- * The stages and their steps run one after the other, so nothing computes beside real nodes. docs/develop/testing.md says
- * what each stage runs.
+ * The stages and their steps run one after the other, except that `.ci/run` gives the fleet the CPU time that the later
+ * stages of the gate leave idle. docs/develop/testing.md says what each stage runs.
  *
  * @typedef {object} Step One run of vitest.
  * @property {string[]} files Files, which start in this order, and folders, which end with a slash. A folder stands for its
@@ -21,6 +21,8 @@
  * @property {boolean} [needsLastRelease] Whether the cluster gets the images of the last release too.
  * @property {boolean} [needsArm64] Whether the stage needs STARLING_TEST_ARM64_NODE.
  * @property {boolean} [prefersNode24] Whether the stage fetches the images' version of Node.js, which plays the fleet faster.
+ * @property {boolean} [usesIdleTime] Whether `.ci/run` runs the stage at the lowest priority, beside the rest of the gate.
+ *   Its tests may stand still for minutes, so they must have no real timeout.
  * @property {Step[]} steps
  */
 
@@ -88,7 +90,7 @@ export const stages = [
     name: 'units',
     isInGate: true,
     hangMinutes: 15,
-    tools: ['actionlint', 'amtool', 'curl', 'helm4', 'ip', 'promtool'],
+    tools: [...processTools, 'actionlint', 'amtool', 'curl', 'helm4', 'mkfs.ext4', 'promtool', 'stress-ng'],
     steps: [
       {
         files: [
@@ -140,32 +142,23 @@ export const stages = [
           'test/documents/chart/',
         ],
       },
+      // These tests measure the processes and the memory of the whole machine, so they run before the fleet starts.
+      { workers: 1, files: ['test/processes/machine/'] },
     ],
   },
   {
     name: 'fleet',
     isInGate: true,
-    hangMinutes: 40,
+    hangMinutes: 80,
     prefersNode24: true,
+    usesIdleTime: true,
     steps: [{ files: [...namedFaults, 'test/fleet/', 'test/protocol/simulation/', 'test/protocol/scenarios/'] }],
   },
   {
     name: 'processes',
     isInGate: true,
     hangMinutes: 20,
-    tools: [
-      ...hostTools,
-      'amtool',
-      'apache2',
-      'caddy',
-      'chromium',
-      'haproxy',
-      'nginx',
-      'ntfy',
-      'promtool',
-      'stress-ng',
-      'traefik',
-    ],
+    tools: [...hostTools, 'amtool', 'apache2', 'caddy', 'chromium', 'haproxy', 'nginx', 'ntfy', 'promtool', 'traefik'],
     steps: [
       // These tests often wait for their nodes, so several files run at once on any number of CPUs.
       {
@@ -181,8 +174,6 @@ export const stages = [
           'test/bench/',
         ],
       },
-      // These tests measure the processes and the memory of the whole machine, which other tests would change.
-      { workers: 1, files: ['test/processes/machine/'] },
     ],
   },
   {
@@ -388,6 +379,8 @@ export const stages = [
 const expectedSkips = [
   // Node.js has every decoder from version 22.15 on.
   ['services/features/src/platform/probes/probe.test.ts', 'a prober that lacks the decoder'],
+  // A given cluster may not enforce NetworkPolicies.
+  [variants, 'STARLING_TEST_CLUSTER is not set'],
 ];
 
 /**

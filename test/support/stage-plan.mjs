@@ -1,21 +1,28 @@
 /**
  * Prints the stages that the arguments of `.ci/run` select. A line has the name of a stage, the minutes after which the stage
- * counts as hanging, and the words `cluster` and `arm64` if the stage needs them. With `--tools`, the lines have the
- * programs that these stages install instead.
+ * counts as hanging, and these words if they apply:
+ *
+ * - `cluster` and `arm64`: the stage needs a cluster, or Node.js for arm64.
+ * - `background`: the stage runs beside the following stages of the gate.
+ * - `alone`: the stage starts only when the stage in the background has ended.
  */
 import { parseArgs } from 'node:util';
 import { fail } from '../../services/cli/setup.mjs';
 import { stages } from '../stages.mjs';
 
-const flag = /** @type {const} */ ({ type: 'boolean' });
-const { values, positionals } = parseArgs({ options: { all: flag, tools: flag }, allowPositionals: true });
+const { values, positionals } = parseArgs({ options: { all: { type: 'boolean' } }, allowPositionals: true });
 const known = stages.map(({ name }) => name);
 const unknown = positionals.find((name) => !known.includes(name));
 if (unknown !== undefined) fail(`There is no stage ${unknown}. Choose from: ${known.join(', ')}.`);
 
-for (const { name, isInGate, hangMinutes, cluster, needsArm64, tools = [] } of stages) {
-  const isChosen = positionals.length > 0 ? positionals.includes(name) : isInGate || values.all === true;
-  const needs = [...(cluster === undefined ? [] : ['cluster']), ...(needsArm64 === true ? ['arm64'] : [])];
-  const lines = values.tools === true ? tools : [[name, hangMinutes, ...needs].join(' ')];
-  if (isChosen) for (const line of lines) process.stdout.write(`${line}\n`);
+const chosen = stages.filter(({ name, isInGate }) =>
+  positionals.length > 0 ? positionals.includes(name) : isInGate || values.all === true,
+);
+for (const [index, stage] of chosen.entries()) {
+  const words = [stage.name, stage.hangMinutes];
+  if (stage.cluster !== undefined) words.push('cluster');
+  if (stage.needsArm64 === true) words.push('arm64');
+  if (stage.usesIdleTime === true && chosen[index + 1]?.isInGate === true) words.push('background');
+  if (!stage.isInGate) words.push('alone');
+  process.stdout.write(`${words.join(' ')}\n`);
 }

@@ -2,6 +2,7 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { apiRoutes, type RouteHandlers } from '@starling/contract';
+import { vi } from 'vitest';
 import { runInProcess } from '../../support/command-in-process.js';
 import type { Machine } from './machine.js';
 
@@ -9,7 +10,7 @@ export async function runCommand(
   { name, node }: Machine,
   args: readonly string[],
 ): Promise<{ code: number | null; output: string }> {
-  const server = createServer((request, response) => {
+  const server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://localhost');
     const [route] = Object.entries(apiRoutes).flatMap(([id, { method, path }]) => {
       const match = new RegExp(`^${path.replaceAll(/:(\w+)/g, '(?<$1>[^/]+)')}$`).exec(pathname);
@@ -23,11 +24,14 @@ export async function runCommand(
     );
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  // The gate runs the fleet at the lowest priority, so a request may take longer than the command would wait.
+  const timeout = vi.spyOn(AbortSignal, 'timeout').mockImplementation(() => new AbortController().signal);
   try {
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
     const { code, stdout, stderr } = await runInProcess([...args, '--url', url, '--from', name]);
     return { code, output: stdout + stderr };
   } finally {
+    timeout.mockRestore();
     server.close().closeAllConnections();
   }
 }
