@@ -11,7 +11,8 @@ const isForwarding = (page: string): boolean => textOf(page).startsWith('# Moved
 const isGenerated = (page: string): boolean => textOf(page).includes('<!-- Generated ');
 
 const pages = documents.filter((document) => document.startsWith('docs/') && !isForwarding(document));
-const writtenPages = pages.filter((page) => page !== 'docs/PROTOCOL.md' && !isGenerated(page));
+const protocolPages = ['docs/PROTOCOL.md', 'docs/MONITOR-RECORDS.md'];
+const writtenPages = pages.filter((page) => !protocolPages.includes(page) && !isGenerated(page));
 const userPages = pages.filter((page) => /^docs\/(?:start|detect|alert|investigate|operate)\//.test(page));
 
 /** Counts the words of prose and of examples. The lines of tables and other punctuation are no words. */

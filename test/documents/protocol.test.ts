@@ -1,17 +1,14 @@
-/** docs/PROTOCOL.md has the values of the code, and the code cites existing clauses. */
+/** The two pages of the protocol have the values of the code, and the code cites existing clauses. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { limits, rejectionReasons, reportedLimits } from '@starling/gossip';
 import { peerCloseCodes } from '../../services/gossip/src/membership/connection-manager.js';
 import { protocolViolations } from '../../services/gossip/src/format/rejection-reason.js';
 import { expect, it } from 'vitest';
+import { root, textOf } from './pages.js';
 
-const root = join(import.meta.dirname, '..', '..');
-/** Without the spaces that align the columns of tables. */
-const text = readFileSync(join(root, 'docs', 'PROTOCOL.md'), 'utf8')
-  .replaceAll(/ +\|/g, ' |')
-  .replaceAll(/\| +/g, '| ');
-const paragraphs = text.split('\n\n');
+const text = textOf('docs/PROTOCOL.md').replaceAll(/\| +/g, '| ');
+const paragraphs = [text, textOf('docs/MONITOR-RECORDS.md')].flatMap((page) => page.split('\n\n'));
 const clauses = paragraphs.flatMap((paragraph) => /^\d+\.\d+(?= )/.exec(paragraph) ?? []);
 const sections = [...text.matchAll(/^## (\d+) /gm)].map(([, section]) => section as string);
 /** The numbered rules and checks within clauses, as 7.5.1. */
@@ -35,7 +32,7 @@ it('numbers its clauses without gaps or repetition', () => {
     return Array.from({ length: count }, (_, i) => `${number}.${i + 1}`);
   });
   expect(sections).toEqual(Array.from({ length: 12 }, (_, i) => String(i + 1)));
-  expect(clauses).toEqual(expected);
+  expect(clauses.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }))).toEqual(expected);
 });
 
 it('lists the limits of the code', () => {

@@ -3,6 +3,7 @@ import { cpSync, existsSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { expectLiveCluster, install, root, run, scratch } from './installed-package.js';
+import { expectWorkingExample } from './library-example.js';
 
 describe('A git URL', () => {
   const repository = join(scratch, 'repository');
@@ -26,6 +27,10 @@ describe('A git URL', () => {
 
   it('installs globally with --install-links, and runs a cluster with the page', async () => {
     await expectLiveCluster(await install(url, ['--global', '--install-links']));
+  });
+
+  it('installs into a project, which can then run the example of the library', async () => {
+    await expectWorkingExample(join(await install(url), '..', '..', '..'));
   });
 
   it('asks for --install-links instead of leaving a broken global command', async () => {

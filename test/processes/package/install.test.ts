@@ -18,6 +18,7 @@ import {
   start,
   startDeadlineMs,
 } from './installed-package.js';
+import { expectTypes, expectWorkingExample } from './library-example.js';
 
 const manifestOf = (folder: string) =>
   JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8')) as {
@@ -45,6 +46,11 @@ describe('The tarball of npm pack', () => {
 
   it('runs a cluster with the page', async () => {
     await expectLiveCluster(starling);
+  });
+
+  it('runs the example of the library as printed, and has its types', async () => {
+    const project = join(starling, '..', '..', '..');
+    await Promise.all([expectWorkingExample(project), expectTypes(project)]);
   });
 
   it('installs globally, and states its version', async () => {

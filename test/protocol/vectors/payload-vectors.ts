@@ -1,4 +1,4 @@
-/** payloads.json (docs/PROTOCOL.md 12.6), and the codec of each kind. */
+/** payloads.json (docs/MONITOR-RECORDS.md 12.6), and the codec of each kind. */
 import { type RecordKind, recordKinds } from '@starling/features';
 import * as format from '@starling/gossip/format';
 import { plain, type Plain } from './keys.js';

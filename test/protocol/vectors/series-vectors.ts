@@ -1,4 +1,4 @@
-/** series.json (docs/PROTOCOL.md 12.7). */
+/** series.json (docs/MONITOR-RECORDS.md 12.7). */
 import { hashOfName } from '../../../services/features/src/past/series/lines.js';
 import {
   encodeListAnswer,

@@ -5,7 +5,10 @@ import { paths } from '../paths.js';
 import { asOf } from '../schemas/network.js';
 import { nodeId } from '../schemas/node.js';
 
-const signedAddress = { type: 'string', description: 'The signed address, base64url (docs/PROTOCOL.md 6.13)' } as const;
+const signedAddress = {
+  type: 'string',
+  description: 'The signed address, base64url (docs/MONITOR-RECORDS.md 6.13)',
+} as const;
 
 const pageResponse = object({
   asOf,

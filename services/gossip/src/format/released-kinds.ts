@@ -1,7 +1,7 @@
 /** The table `kinds` as releases up to 0.8.0 export it. The engine does not read this file. */
 import { kinds as protocolKinds } from './bundle.js';
 
-/** The kinds of the protocol, and those kinds of the monitor that earlier programs expect here. */
+/** The kinds of the protocol, and the kinds of the monitor that earlier programs expect here. */
 export const kinds = {
   ...protocolKinds,
   conditions: 6,
