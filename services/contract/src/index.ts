@@ -18,6 +18,7 @@ export * from './gap-reasons.js';
 export * from './printed-commands.js';
 export { groupBy } from './group-by.js';
 export * from './headers.js';
+export * from './host-names.js';
 export { mainMetrics } from './main-metrics.js';
 export { headlineOf, isExpected, startOf, titleOf, traitsOf } from './headline.js';
 export * from './incident-groups.js';

@@ -1,6 +1,6 @@
 import { isIP, SocketAddress } from 'node:net';
 
-export { isLoopbackName } from '@starling/contract';
+export { isLoopbackName } from '@starling/contract/basics';
 
 export interface HostPort {
   /** An IP address, without brackets. */

@@ -1,5 +1,5 @@
 import { type DestinationStream, type Level, type Logger, pino, stdTimeFunctions } from 'pino';
-import { printable } from '@starling/contract';
+import { printable } from '@starling/contract/basics';
 
 export type Log = Logger;
 export type { Level };

@@ -2,10 +2,10 @@
  * The only readers of durations, times and sizes. Flags, settings, queries and files all use these readers, so a spelling
  * that works in one place works everywhere. Each reader also accepts the form in which Starling prints the quantity.
  */
-import { parseDuration } from '@starling/contract';
+import { parseDuration } from '@starling/contract/basics';
 import type { Result } from '@starling/gossip/format';
 
-export { parseDuration, parseTimeAgo, readTime } from '@starling/contract';
+export { parseDuration, parseTimeAgo, readTime } from '@starling/contract/basics';
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;

@@ -1,6 +1,5 @@
 /** The roots that a process trusts (docs/PROTOCOL.md 3.6). */
 import type { X509Certificate } from 'node:crypto';
-import type { TrustResponse } from '@starling/contract';
 import { checkChain, compareBytes, type Result, toHex, type TrustedChain } from '@starling/gossip/format';
 import { OpenSslCertificate, runCheck, sha256 } from './certificate.js';
 
@@ -38,7 +37,8 @@ export class TrustedRoots {
     return verified.ok ? verified.value.period.notAfterMs : null;
   }
 
-  toResponse(): TrustResponse {
+  /** Returns the roots as the API lists them. */
+  toResponse(): { roots: { fingerprint: string; pem: string }[] } {
     return {
       roots: this.certificates.map(({ der, x509 }) => ({ fingerprint: toHex(sha256(der)), pem: x509.toString() })),
     };
