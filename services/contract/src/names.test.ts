@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { hostName, isLoopbackName, soleUri } from './names.js';
+import { hostName, isLoopbackName } from './host-names.js';
+import { soleUri } from './names.js';
 
 describe('soleUri', () => {
   it.each([

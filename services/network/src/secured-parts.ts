@@ -20,11 +20,13 @@ export type SecuredParts = Pick<DriverOptions, 'openTransport' | 'sign' | 'verif
 export interface SecuredBase extends Pick<TransportOptions, 'reclaimMemory'> {
   readonly settings: NetworkSettings;
   readonly identity: Identity;
+  /** What the user must change if the address cannot be used. */
+  readonly listenSetting?: string;
 }
 
 /** Uses the real sockets, the real key, and real checks of signatures and certificates. */
 export function securedParts(
-  { settings, identity, reclaimMemory }: SecuredBase,
+  { settings, identity, reclaimMemory, listenSetting = 'STARLING_LISTEN' }: SecuredBase,
   certificates: CertificateSource,
   revoked: RevocationFilter,
 ): SecuredParts {
@@ -32,7 +34,7 @@ export function securedParts(
   const clusterTag = clusterTagOf(cluster);
   return {
     openTransport: (listener) =>
-      withListenErrors('STARLING_LISTEN', listen, () =>
+      withListenErrors(listenSetting, listen, () =>
         openTransport(
           {
             ...listen,

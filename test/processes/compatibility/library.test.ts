@@ -97,8 +97,10 @@ describe.skipIf(reason !== '')(`Programs beside a node of ${lastRelease}${reason
   it('a failed start names its cause, and leaves the folder usable with the same identity', async () => {
     const startIn = (name: string, listen = reader.listen) => library.startNetwork({ dir: site.file(name), listen });
     await expect(startIn('operator')).rejects.toThrow(/node\.env does not exist.*starling join --dir/);
-    await expect(startIn('reader')).rejects.toThrow('Another process uses the data directory');
-    await expect(startIn('writer')).rejects.toThrow(`${reader.listen} is taken by another process`);
+    await expect(startIn('reader')).rejects.toThrow('is in use by another running member');
+    await expect(startIn('writer')).rejects.toThrow(
+      `${reader.listen} is taken by another process. Choose another with the option listen`,
+    );
     await expect(startIn('writer', 'nowhere')).rejects.toThrow('The option listen is invalid');
     const before = reader.members().find(({ name }) => name === 'writer');
     const writer = await start('writer');
@@ -130,6 +132,8 @@ describe.skipIf(reason !== '')(`Programs beside a node of ${lastRelease}${reason
   it('"starling leave" retires a running program', async () => {
     await site.starling(today, 'leave --dir reader');
     expect(reader.errors).toEqual([expect.stringContaining('"starling leave" has retired this member')]);
-    await expect.poll(async () => (await relay.get<NodeResponse>('/v1/nodes/reader'))?.node.state, poll).toBe('left');
+    await expect
+      .poll(async () => (await relay.get<NodeResponse>('/v1/nodes/reader'))?.node.stopReason, poll)
+      .toBe('retired');
   });
 });

@@ -8,6 +8,7 @@ import { readFileSync } from 'node:fs';
 import { openFilesSource } from '../certificates/certificate-source.js';
 import { createRandom, systemClock, systemScheduler } from '../clock.js';
 import { type Identity, openIdentity } from '../identity/identity.js';
+import { IdentityError } from '../identity/identity-error.js';
 import type { NetworkLog } from '../log.js';
 import type { MemberResources } from '../member.js';
 import { watchRetirementRequest } from '../members/retirement.js';
@@ -30,7 +31,7 @@ export async function startNetwork(options: NetworkOptions): Promise<Network> {
   const settings = readHostFolder({ ...options });
   const onError = isolated(options.onError);
   for (const warning of settings.warnings) onError(new Error(warning));
-  const identity = await openIdentity(settings.dataDir, (error) => error && onError(error));
+  const identity = await openOwnIdentity(settings, onError);
   let network: Network | null = null;
   const stopBecause = (error: Error): void => {
     onError(error);
@@ -53,6 +54,17 @@ export async function startNetwork(options: NetworkOptions): Promise<Network> {
   }
 }
 
+async function openOwnIdentity({ dataDir }: FolderSettings, onError: ErrorListener): Promise<Identity> {
+  try {
+    return await openIdentity(dataDir, (error) => error && onError(error));
+  } catch (error) {
+    if (!(error instanceof IdentityError) || error.code !== 'in-use') throw error;
+    // A node's advice, another data directory, would give two members one certificate.
+    const advice = 'Stop that member, or give this program a folder of its own, from another invitation.';
+    throw new IdentityError('in-use', `${dataDir} is in use by another running member. ${advice}`);
+  }
+}
+
 async function openResources(
   settings: FolderSettings,
   identity: Identity,
@@ -71,7 +83,11 @@ async function openResources(
     identity,
     certificates,
     securedParts: (revoked) =>
-      securedParts({ settings, identity, reclaimMemory: inviteCollection }, certificates, revoked),
+      securedParts(
+        { settings, identity, reclaimMemory: inviteCollection, listenSetting: 'the option listen' },
+        certificates,
+        revoked,
+      ),
     storage: (file) => new StateFile({ ...file, dataDir: settings.dataDir, log }),
     clock: systemClock,
     scheduler: systemScheduler,
