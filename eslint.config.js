@@ -61,7 +61,7 @@ const noEventEmitter = { regex: '^(node:)?events$', message: 'No EventEmitter: h
 const networkImports = [
   noEventEmitter,
   {
-    regex: '^@starling/(?!gossip|runtime)|^(\\.\\./)+[\\w-]+/(src|dist)/',
+    regex: '^@starling/(?!gossip|runtime(?!/http))|^(\\.\\./)+[\\w-]+/(src|dist)/',
     message: 'The network imports only gossip and runtime, so that it runs without the monitor.',
   },
 ];

@@ -1,7 +1,7 @@
 /** What connections over both protocols have in common. */
 import type { Address, Channel, ConnectionEndCause, ConnectionId } from '@starling/gossip';
 import type { HostPort, LinkReading } from '@starling/runtime';
-import { ipPrefixesOf } from '@starling/runtime/http';
+import { ipPrefixesOf } from '@starling/runtime/connections';
 import { systemScheduler } from '../clock.js';
 import { AnswerDeadline } from './answer-deadline.js';
 import type { HalfOpenConnection } from './half-open.js';

@@ -1,5 +1,5 @@
 /** Limits the handshakes of unauthenticated clients, so that no source can keep the others out. */
-import { type EvictionCandidate, selectVictim } from '@starling/runtime/http';
+import { type EvictionCandidate, selectVictim } from '@starling/runtime/connections';
 import { transportLimits } from './transport-limits.js';
 
 export interface HalfOpenConnection extends EvictionCandidate {

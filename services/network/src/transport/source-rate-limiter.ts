@@ -3,7 +3,7 @@
  * address-validation.ts; the rates are in transport-limits.ts.
  */
 import { BoundedMap, TokenBucket } from '@starling/gossip';
-import { ipPrefixOf } from '@starling/runtime/http';
+import { ipPrefixOf } from '@starling/runtime/connections';
 import { transportLimits } from './transport-limits.js';
 
 export class SourceRateLimiter {

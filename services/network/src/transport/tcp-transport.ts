@@ -16,7 +16,7 @@ import {
 } from '@starling/gossip';
 import { canonicalIp, followStalls, formatHostPort, type HostPort, type Task } from '@starling/runtime';
 import type { TlsCertificates } from '@starling/runtime/certificates';
-import { type Handshake, HandshakeGuard } from '@starling/runtime/http';
+import { type Handshake, HandshakeGuard } from '@starling/runtime/connections';
 import { BaseTransport } from './base-transport.js';
 import { authenticatePeer } from './peer-authentication.js';
 import { applicationProtocol, signatureAlgorithms } from './tls-parameters.js';

@@ -1,6 +1,6 @@
 import type { Server, Socket } from 'node:net';
-import { selectVictim } from './eviction.js';
-import { ipPrefixesOf } from './ip-prefix.js';
+import { selectVictim } from '../connections/eviction.js';
+import { ipPrefixesOf } from '../connections/ip-prefix.js';
 
 export interface ConnectionLimits {
   /** Connections that are not admitted yet. Beyond this number, `selectVictim` chooses one to close. */

@@ -1,9 +1,7 @@
-export { type EvictionCandidate, selectVictim } from './eviction.js';
+export * from '../connections/index.js';
 export { WebSocketLiveness } from './websocket-liveness.js';
-export { type Handshake, HandshakeGuard } from './handshake-guard.js';
 export { checkLoopbackHost } from './host-check.js';
 export { addStreamRoute, createHttpApp, type HttpApp, listen, webSocketCloseCodes } from './http-app.js';
-export { ipPrefixesOf, ipPrefixOf } from './ip-prefix.js';
 export { schemaController } from './lazy-validation.js';
 export { listenOn } from './limited-server.js';
 export { type MetricsPort, openMetricsPort } from './metrics-port.js';

@@ -1,4 +1,4 @@
-import { groupBy } from '@starling/contract';
+import { groupBy } from '@starling/contract/basics';
 
 export interface EvictionCandidate {
   /** The networks that the remote address belongs to, widest first (`ipPrefixesOf`). */
