@@ -1,6 +1,5 @@
 /** Uses `starling-telemetry/network` in a folder in which the package is installed. */
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
@@ -19,7 +18,7 @@ export async function expectWorkingExample(folder: string): Promise<void> {
   const programs = commandsOf('node sensor.mjs', ports).map((command) => {
     const child = spawn('node', command.split(' ').slice(1), { cwd: folder, env });
     onTestFinished(() => void child.kill('SIGKILL'));
-    const program = { child, output: '', closed: once(child, 'close') };
+    const program = { child, output: '', closed: new Promise((resolve) => child.once('close', resolve)) };
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (program.output += text));
     return program;
   });
@@ -32,7 +31,7 @@ export async function expectWorkingExample(folder: string): Promise<void> {
     );
   for (const program of programs) {
     program.child.kill('SIGINT');
-    expect(await program.closed).toEqual([0, null]);
+    expect(await program.closed).toBe(0);
     expect(program.output).toMatch(/^(\w+: \d+\.\d \(\d members\)\n)+$/);
   }
 }
