@@ -78,7 +78,8 @@ function heading(file) {
 /** Removes labels and comments of Helm, because these objects belong to no release. */
 function plain(text) {
   const ofHelm = /^ *(?:app\.kubernetes\.io\/managed-by: Helm|helm\.sh\/chart: .*|# Source: .*)\n/gm;
-  return text.replace(ofHelm, '');
+  // Helm 4 ends some objects with an empty line, and Helm 3 does not.
+  return text.replace(ofHelm, '').replaceAll(/\n+(?=\n---\n|\n$)/g, '');
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
