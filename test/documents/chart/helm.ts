@@ -23,13 +23,14 @@ export interface ProcessResult {
   readonly stderr: string;
 }
 
-const path = pathWithHelm(chosenHelm);
+/** The PATH on which `helm` is the chosen version. */
+export const helmPath = pathWithHelm(chosenHelm);
 
 export function run(program: string, args: readonly string[], input = ''): ProcessResult {
   return spawnSync(program, args, {
     encoding: 'utf8',
     // Helm and promtool run hundreds of times, and spend a quarter of each short run on collecting garbage.
-    env: { ...process.env, GOGC: '800', PATH: path },
+    env: { ...process.env, GOGC: '800', PATH: helmPath },
     cwd: root,
     input,
     maxBuffer: 32 * 1024 * 1024,

@@ -12,6 +12,7 @@ import {
   environmentOf,
   findObject,
   has,
+  helmPath,
   type KubernetesObject,
   parseObjects,
   podSpecs,
@@ -20,11 +21,10 @@ import {
   valueAt,
 } from './helm.js';
 
-const certManager = { groupVersion: 'cert-manager.io/v1', version: 'v1' };
 const answers: Readonly<Record<string, object>> = {
   '/version': { major: '1', minor: '33', gitVersion: 'v1.33.0' },
   '/api': { versions: ['v1'] },
-  '/apis': { groups: [{ name: 'cert-manager.io', versions: [certManager], preferredVersion: certManager }] },
+  '/apis': { groups: [] },
 };
 
 /** Returns a function that runs a line of Helm, and resolves to the objects of the release. */
@@ -42,7 +42,7 @@ async function openHelm(): Promise<(line: string) => Promise<KubernetesObject[]>
   const releases = join(folder, 'releases.json');
   writeFileSync(releases, '[]');
   const env = {
-    PATH: process.env['PATH'],
+    PATH: helmPath,
     HOME: folder,
     HELM_DRIVER: 'memory',
     HELM_MEMORY_DRIVER_DATA: releases,
@@ -50,7 +50,9 @@ async function openHelm(): Promise<(line: string) => Promise<KubernetesObject[]>
   };
   return async (line) => {
     const options = { cwd: root, env, maxBuffer: 2 ** 25 };
-    const { stdout } = await promisify(execFile)('sh', ['-c', `${line} --dry-run=client --output json`], options);
+    // In a dry run on the client, Helm 4 does not ask which APIs the cluster has.
+    const command = `${line} --set certificates.requireCertManager=false --dry-run=client --output json`;
+    const { stdout } = await promisify(execFile)('sh', ['-c', command], options);
     const { manifest, name, namespace, version, config } = JSON.parse(stdout) as Record<string, unknown>;
     writeFileSync(releases, JSON.stringify([{ name, namespace, version, config, info: { status: 'deployed' } }]));
     return parseObjects(String(manifest));
