@@ -5,7 +5,8 @@ import { defineConfig, type Plugin } from 'vite';
 /** The gateway that `npm run dev` uses. */
 const gateway = 'http://127.0.0.1:8080';
 
-const source = (path: string) => fileURLToPath(new URL(`../services/${path}/index.ts`, import.meta.url));
+const source = (path: string, name = 'index') =>
+  fileURLToPath(new URL(`../services/${path}/${name}.ts`, import.meta.url));
 
 /** The web UI only validates answers with the API's schemas, so their descriptions would be a needless download. */
 const withoutSchemaDescriptions: Plugin = {
@@ -25,6 +26,8 @@ export default defineConfig({
   // Not by the export condition `source`: other packages have it too, for files that cannot be compiled here.
   resolve: {
     alias: {
+      // An alias also matches longer paths, so the longer name comes first.
+      '@starling/contract/basics': source('contract/src', 'basics'),
       '@starling/contract': source('contract/src'),
       '@starling/gossip/format': source('gossip/src/format'),
       '@starling/verification': source('verification/src'),
