@@ -139,6 +139,14 @@ describe('checkRecord', () => {
     expect(failedCheckOf(await checkRecord({ ...input, shown: [{ ...node, name: 'node-2' }] }))).toBe('Values shown');
   });
 
+  it('says that only the shown values differ, unless the credential fails too', async () => {
+    const input = await createCheckInput(root);
+    const shown = input.shown.map((node) => ({ ...node, name: 'node-2' }));
+    const { trust } = await createCheckInput(await makeAuthority('CN=other'));
+    const results = await Promise.all([input, { ...input, shown }, { ...input, shown, trust }].map(checkRecord));
+    expect(results.map(({ differsOnlyInShown }) => differsOnlyInShown)).toEqual([undefined, true, undefined]);
+  });
+
   it('does not verify values that are in none of the signed records, whatever sequence the gateway states', async () => {
     const input = await createCheckInput(root);
     const [node] = input.shown as [NodeSummary];

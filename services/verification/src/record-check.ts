@@ -87,16 +87,22 @@ export async function checkRecord(input: RecordCheckInput): Promise<Verification
     publishedMs: newest.timeMs,
   });
   const history = readHistory(bundles);
+  const comparisons = [
+    ...input.shown.map((node) => compareShown(bundles, node, input.metrics)),
+    ...(input.status === undefined ? input.shown : [input.status]).flatMap((node) => compareStatus(newestFirst, node)),
+  ];
   const checks = [
     passed('Node signature', `Valid Ed25519 signature of this node. Records: ${numbers}.`),
     ...explained.checks,
-    ...input.shown.map((node) => compareShown(bundles, node, input.metrics)),
-    ...(input.status === undefined ? input.shown : [input.status]).flatMap((node) => compareStatus(newestFirst, node)),
+    ...comparisons,
     ...listRecords(newestFirst),
     ...(history === null ? [] : [passed('History', describeHistory(history))]),
   ];
   const { incarnation, sequence } = newest;
-  return verificationOf(checks, explained.rootFingerprint, { incarnation, sequence }, history);
+  const verification = verificationOf(checks, explained.rootFingerprint, { incarnation, sequence }, history);
+  const isOpen = ({ outcome }: Check): boolean => outcome === 'failed' || outcome === 'skipped';
+  const differsOnlyInShown = comparisons.some(isOpen) && !explained.checks.some(isOpen);
+  return { ...verification, ...(differsOnlyInShown && { differsOnlyInShown }) };
 }
 
 interface FoundHistory extends SignedHistory {

@@ -26,15 +26,6 @@ const unavailable = (text: string): CheckedNode => ({
 });
 const past = unavailable('Past records cannot be verified. Return to live to verify the newest one.');
 
-/**
- * Returns true if the signatures hold, and only what was shown differs. A live sample can overtake an older record, so
- * two answers with the same sequence may still differ by that record.
- */
-function mayBeRace({ checks }: Verification): boolean {
-  const open = checks.filter(({ outcome }) => outcome === 'failed' || outcome === 'skipped');
-  return open.length > 0 && open.every(({ title }) => title.endsWith(' shown'));
-}
-
 /** Verifies the values that `detail` shows. */
 export function useVerification(
   nodeId: string,
@@ -66,7 +57,8 @@ export function useVerification(
       metrics,
       nowMs: Date.now(),
     });
-    return attempt < maxAttempts && mayBeRace(verification) ? check(attempt + 1) : verification;
+    // A live sample can overtake an older record, so two answers with the same sequence may still differ by that record.
+    return attempt < maxAttempts && verification.differsOnlyInShown ? check(attempt + 1) : verification;
   };
 
   const start = async () => {

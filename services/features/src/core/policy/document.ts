@@ -2,9 +2,8 @@
  * Parses JSON with comments, or YAML, into one kind of tree. Each value keeps its offset, so that errors can name a
  * line.
  */
-import type { Result } from '@starling/gossip/format';
 import { suggestName } from '@starling/runtime';
-import { lineFinderOf, parseJsonTree, type SourceNode } from '../rules/rules-file.js';
+import { failureAtLine, lineFinderOf, type Parsed, parseJsonTree, type SourceNode } from '../rules/rules-file.js';
 
 export type DocumentNode = SourceNode & {
   /** True for a YAML text that is followed by `#` and a word, as in `Order #1`. YAML takes the `#` for a comment. */
@@ -21,12 +20,10 @@ const yamlErrorTexts: Readonly<Record<string, string>> = {
 };
 
 /** Parses a policy file, in JSON or YAML. The value is undefined if the file is empty or has only comments. */
-export async function parseDocument(text: string): Promise<Result<DocumentNode | undefined>> {
+export async function parseDocument(text: string): Promise<Parsed<DocumentNode | undefined>> {
   const fence = /^\s*```/.exec(text)?.[0];
-  if (fence !== undefined) {
-    const line = lineFinderOf(text)(fence.length - 1);
-    return { ok: false, reason: `line ${line}: remove the lines with \`\`\`, which belong to Markdown` };
-  }
+  if (fence !== undefined)
+    return failureAtLine(lineFinderOf(text)(fence.length - 1), 'remove the lines with ```, which belong to Markdown');
   if (!/^[\s\u200b]*(?:[{[]|\/[/*])/.test(text)) return parseYaml(text);
   const json = parseJsonTree(text);
   // YAML may begin with a brace too, but would take the comments of JSON and typographic quotes for text.
@@ -35,7 +32,7 @@ export async function parseDocument(text: string): Promise<Result<DocumentNode |
   return yaml.ok || /^\s*\{\s*[\w#]/.test(text) ? yaml : json;
 }
 
-async function parseYaml(original: string): Promise<Result<DocumentNode | undefined>> {
+async function parseYaml(original: string): Promise<Parsed<DocumentNode | undefined>> {
   // Load the YAML library only when a policy needs it.
   const yaml = await import('yaml');
   // Replace no-break spaces, with which YAML copied from a web page is often indented.
@@ -45,10 +42,8 @@ async function parseYaml(original: string): Promise<Result<DocumentNode | undefi
   const lineAt = lineFinderOf(text);
   const document = yaml.parseDocument(text, { prettyErrors: false, uniqueKeys: false, logLevel: 'error' });
   const [error] = [...document.errors, ...document.warnings];
-  if (error !== undefined) {
-    const message = yamlErrorTexts[error.code] ?? error.message;
-    return { ok: false, reason: `line ${lineAt(error.pos[0])}: invalid YAML: ${message}` };
-  }
+  if (error !== undefined)
+    return failureAtLine(lineAt(error.pos[0]), `invalid YAML: ${yamlErrorTexts[error.code] ?? error.message}`);
   // The library's `resolve` would walk the whole document for each alias.
   const anchors = new Map<string, unknown>();
   const targets = new Map<unknown, unknown>();
@@ -61,7 +56,7 @@ async function parseYaml(original: string): Promise<Result<DocumentNode | undefi
   let values = 0;
   const convert = (node: unknown, parentOffset: number, depth: number): DocumentNode => {
     const offset = (yaml.isNode(node) ? node.range?.[0] : undefined) ?? parentOffset;
-    const invalid = (reason: string): Error => new Error(`line ${lineAt(offset)}: invalid YAML: ${reason}`);
+    const invalid = (reason: string): Error => new InvalidValue(`invalid YAML: ${reason}`, { offset });
     if (++values > maxValues || depth > maxDepth) throw invalid('it has too many values, or is nested too deeply');
     const place = { offset, length: ((yaml.isNode(node) ? node.range?.[1] : undefined) ?? offset) - offset };
     if (yaml.isAlias(node)) {
@@ -97,6 +92,7 @@ async function parseYaml(original: string): Promise<Result<DocumentNode | undefi
     const root = convert(document.contents, 0, 0);
     return { ok: true, value: root.type === 'null' ? undefined : root };
   } catch (cause) {
+    if (cause instanceof InvalidValue) return failureAtLine(lineAt(cause.offset), cause.message);
     return { ok: false, reason: (cause as Error).message };
   }
 }
@@ -144,7 +140,7 @@ export class InvalidValue extends Error {
   override readonly name = 'InvalidValue';
   readonly offset: number;
 
-  constructor(message: string, { offset }: DocumentNode) {
+  constructor(message: string, { offset }: Pick<DocumentNode, 'offset'>) {
     super(message);
     this.offset = offset;
   }

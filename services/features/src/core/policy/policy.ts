@@ -67,7 +67,7 @@ export async function readPolicy(text: string): Promise<Result<Policy>> {
   if (Buffer.byteLength(text) > maxPolicyBytes)
     return { ok: false, reason: `it is larger than ${formatSize(maxPolicyBytes)}` };
   const document = await parseDocument(text);
-  if (!document.ok) return document;
+  if (!document.ok) return { ok: false, reason: document.reason };
   // Reject an empty file. An editor or a failed script can leave one behind, and that must not remove all checks.
   if (document.value === undefined) return { ok: false, reason: 'it is empty. For a policy without content, write {}' };
   if (document.value.type !== 'object')

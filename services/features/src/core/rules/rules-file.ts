@@ -69,10 +69,17 @@ export function lineFinderOf(text: string): LineAt {
   };
 }
 
+/** The result of a parser. A failure has the line of the mistake, if the parser knows that line. */
+export type Parsed<Value> = Result<Value> & { readonly line?: number };
+
+export function failureAtLine(line: number, mistake: string): Parsed<never> {
+  return { ok: false, reason: `line ${line}: ${mistake}`, line };
+}
+
 /**
  * Parses JSON that may have comments and trailing commas. The value is undefined if the text is empty or only comments.
  */
-export function parseJsonTree(text: string): Result<SourceNode | undefined> {
+export function parseJsonTree(text: string): Parsed<SourceNode | undefined> {
   try {
     return parseTreeOrThrow(text);
   } catch {
@@ -81,13 +88,12 @@ export function parseJsonTree(text: string): Result<SourceNode | undefined> {
 }
 
 /** @throws RangeError if the stack overflows */
-function parseTreeOrThrow(text: string): Result<SourceNode | undefined> {
+function parseTreeOrThrow(text: string): Parsed<SourceNode | undefined> {
   const syntaxErrors: ParseError[] = [];
   const root = parseTree(withPlainSpaces(text), syntaxErrors, { allowTrailingComma: true });
   const [syntaxError] = syntaxErrors;
   if (root === undefined || syntaxError === undefined) return { ok: true, value: root && withSources(root, text) };
-  const line = lineFinderOf(text)(syntaxError.offset);
-  return { ok: false, reason: `line ${line}: ${describeSyntaxError(syntaxError, text)}` };
+  return failureAtLine(lineFinderOf(text)(syntaxError.offset), describeSyntaxError(syntaxError, text));
 }
 
 /** Adds to each number the text that the user typed. */
@@ -103,7 +109,7 @@ function withSources(node: JsonNode, text: string): SourceNode {
 export function readRules(text: string, base: RuleSet = defaultRuleSet): Result<RuleSet> {
   const lineAt = lineFinderOf(text);
   const tree = parseJsonTree(text);
-  if (!tree.ok) return tree;
+  if (!tree.ok) return { ok: false, reason: tree.reason };
   const root = tree.value;
   if (root?.type !== 'object') return { ok: false, reason: 'it must be a JSON object with a rule under each name' };
   const editor = new RuleSetEditor(base, lineAt);

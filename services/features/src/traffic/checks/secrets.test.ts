@@ -40,6 +40,17 @@ it.each([
   expect((await secretFor({ url: 'https://shop.example/' }, file, edited)).ok).toBe(isKept);
 });
 
+it.each([
+  ['an alias without an anchor', `${file}new: *other`, 'line 5'],
+  ['a fence of Markdown', '\n```yaml', 'line 2'],
+  ['a missing value in JSON', '// The secrets\n{\n"new": }', 'line 3'],
+  ['brackets without an end', `// The secrets\n${'['.repeat(100_000)}`, 'it'],
+])('the error for %s names the line if the parser knows it', async (_, text, place) => {
+  const secrets = new Secrets();
+  await secrets.receive(text);
+  expect(secrets.error).toMatch(new RegExp(`^${place} is no valid YAML`));
+});
+
 it('the error of the file names the line, and ends with the mistake', async () => {
   const secrets = new Secrets();
   await secrets.receive(`${file}new: @Xy7`);

@@ -64,7 +64,7 @@ export class Secrets {
     const document = await parseDocument(text);
     // The parser's own message may quote the line.
     if (!document.ok)
-      return `${/^line \d+/.exec(document.reason)?.[0] ?? 'it'} is no valid YAML or JSON in UTF-8. Indent with spaces, and put a value with special characters in quotes`;
+      return `${document.line === undefined ? 'it' : `line ${document.line}`} is no valid YAML or JSON in UTF-8. Indent with spaces, and put a value with special characters in quotes`;
     if (document.value === undefined)
       return this.#entries.size === 0 ? null : 'it is empty. To remove all secrets, write {}';
     if (document.value.type !== 'object') return 'it must have an entry under the name of each secret';
