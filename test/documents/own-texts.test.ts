@@ -45,6 +45,20 @@ describe.each([
     harmless: 'const line = `${finding.text}.`;',
     decoders: ['services/contract/src/released-texts.ts', 'services/features/src/records/earlier-texts.ts'],
   },
+  {
+    what: 'the packages of a change, or the name of the heartbeat',
+    pattern: /\bsubject\.split\(', '|startsWith\('heartbeat /,
+    examples: ["change.subject.split(', ')", "sink.startsWith('heartbeat ')"],
+    harmless: "const subject = names.join(', ');",
+    decoders: ['services/contract/src/released-texts.ts'],
+  },
+  {
+    what: 'the reason of a closed connection',
+    pattern: /(?:\/\^[(?:]*|(?:startsWith|includes)\(')(?:closed by the other side|refused here|certificate refused)/,
+    examples: ['/^closed by the other side: revoked/', "reason.startsWith('refused here')"],
+    harmless: 'return `closed by the other side: ${code}`;',
+    decoders: ['services/features/src/members/presence/refusals.ts'],
+  },
 ])('the search for code that takes apart $what', ({ pattern, examples, harmless, decoders }) => {
   it('finds the usual ways, and accepts code that writes a text', () => {
     expect([...examples, harmless].filter((code) => pattern.test(code))).toEqual(examples);

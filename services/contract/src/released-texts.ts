@@ -37,3 +37,23 @@ export function isAboutPolicyItem(text: string, item: string): boolean {
 export function withoutLineNumber(error: string): string {
   return error.replace(/ \(line \d+\)$/, '');
 }
+
+/** Returns true if an attribute `sink` names the heartbeat. The metrics of a receiver have no attribute for its type. */
+export function isHeartbeatSink(sink = ''): boolean {
+  return sink.startsWith('heartbeat ');
+}
+
+/** Returns the packages that a change names. The journal record and the API carry the list as one `subject`. */
+export function packagesOf(subject: string): string[] {
+  return subject === '' ? [] : subject.split(', ');
+}
+
+/** Cuts a text before its details, to fit a caption. The API has no short form of a sign, a reason or a finding's text. */
+export function withoutDetails(text: string, separator: ' (' | ': '): string {
+  return text.split(separator)[0] ?? '';
+}
+
+/** Returns true if a report's evidence ends with the text of a fault. Neither field has the key of its finding. */
+export function repeatsFault(evidence: string, fault: string): boolean {
+  return evidence.endsWith(fault);
+}

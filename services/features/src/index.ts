@@ -37,7 +37,7 @@ export { reportFromLog } from './past/reports/report.js';
 export * from './core/finder.js';
 export * from './core/quiet.js';
 export * from './records/job-runs.js';
-export { describeRefusal } from './members/presence/refusals.js';
+export * from './members/presence/refusals.js';
 export * from './members/links/other-sides.js';
 export { rejectionAdvice } from './members/presence/rejections.js';
 export { timeLeftIdOf } from './host/forecasts/share-kinds.js';

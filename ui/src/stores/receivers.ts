@@ -1,5 +1,6 @@
 /** The receivers of all senders, from the metrics that each sender publishes about them. */
 import { computed, type ComputedRef } from 'vue';
+import { isHeartbeatSink } from '@starling/contract';
 import { fetchMetric, isNotFound } from '../api/rest.js';
 import { nameOf } from '../domain/network-view.js';
 import { type ReceiverSummary, type SenderReceiver, summarizeReceivers } from '../domain/receivers.js';
@@ -18,7 +19,7 @@ export function useReceivers(): ComputedRef<ReceiverSummary | null> {
   const definitions = computed(() => network.newest.value?.metrics);
   const failingIds = computed(() =>
     [...(definitions.value ?? [])]
-      .filter(([, { name, attributes }]) => name === failingMetric && !attributes['sink']?.startsWith('heartbeat '))
+      .filter(([, { name, attributes }]) => name === failingMetric && !isHeartbeatSink(attributes['sink']))
       .map(([id]) => id)
       .slice(0, maxReceivers),
   );

@@ -4,6 +4,7 @@ import {
   type ChangesResponse,
   listOf,
   ownerOfName,
+  packagesOf,
   parseTimeAgo,
   printable,
   printableJson,
@@ -88,7 +89,7 @@ export function formatChanges({ asOf, changes }: ChangesResponse): string {
 
 function withVersion({ type, text, subject, detail }: Change): string {
   const hasVersion = (type === 'upgraded' || type === 'installed') && detail !== '';
-  return hasVersion ? `${text} (${subject.split(', ')[0] ?? ''} ${detail})` : text;
+  return hasVersion ? `${text} (${packagesOf(subject)[0] ?? ''} ${detail})` : text;
 }
 
 function changesCsv({ changes }: ChangesResponse): string {

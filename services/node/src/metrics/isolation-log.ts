@@ -1,3 +1,4 @@
+import { withoutPeerText } from '@starling/features';
 import type { EngineEvent, Now } from '@starling/gossip';
 import type { Log } from '@starling/runtime';
 
@@ -49,11 +50,4 @@ export class IsolationLog {
         : 'Cut off: this node has no connection to any other node',
     );
   }
-}
-
-/** Removes text chosen by the remote side, which is logged at level debug only. Keeps the number of a TLS alert. */
-function withoutPeerText(reason: string): string {
-  const closed = /^closed by the other side(: TLS alert \d{1,3})?/.exec(reason);
-  if (closed === null) return reason;
-  return closed[1] === undefined ? closed[0] : `${closed[0]} (it rejects the certificate of this node)`;
 }

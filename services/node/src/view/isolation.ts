@@ -1,4 +1,4 @@
-import { describeRefusal } from '@starling/features';
+import { describeRefusal, isRefusedHere } from '@starling/features';
 import type { EngineEvent, Now } from '@starling/gossip';
 
 /**
@@ -10,9 +10,6 @@ export const isolationGraceMs = 10_000;
  * appear in DNS.
  */
 const resolutionGraceMs = 90_000;
-
-/** This node has refused a certificate. Its own certificate proves no fault, since address translation may lead back to it. */
-const refusedHere = /^(?:refused here: TLS alert|certificate refused: (?!ourselves))/;
 
 export interface Situation {
   readonly peers: number;
@@ -78,7 +75,7 @@ export class Isolation {
     // to succeed.
     if (event.type === 'dial-failed' || describeRefusal(event.reason) !== null) {
       this.#hasDialFailed = true;
-      this.#wasRefused ||= describeRefusal(event.reason) !== null || refusedHere.test(event.reason);
+      this.#wasRefused ||= describeRefusal(event.reason) !== null || isRefusedHere(event.reason);
       return;
     }
     this.#hasHadPeers = true;

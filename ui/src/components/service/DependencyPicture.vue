@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** What needs what. A box is a service, and a frame is its machine. An incident marks its cause and the way to its victims. */
 import { computed, useTemplateRef } from 'vue';
-import { groupBy } from '@starling/contract';
+import { groupBy, withoutDetails } from '@starling/contract';
 import { useElementSize } from '@vueuse/core';
 import { isNarrow, layoutPicture } from '../../domain/dependency-layout.js';
 import { type Box, type DependencyMap, partOfMap } from '../../domain/dependency-map.js';
@@ -40,8 +40,8 @@ const styleOf = ({ left, top, width: across, height }: Area): Record<string, str
 /** Returns the captions of a box, the most telling first. The rows come with their worst row first. */
 function captionsOf({ mark, isLead, sign, services }: Box, [row]: readonly ServiceRow[]): string[] {
   const isWell = row === undefined || row.tone === 'good';
-  const signs = sign === undefined ? [] : [sign, sign.replace(/ \(.*/, '')];
-  const details = [...signs, ...(isWell ? [] : [row.now, row.now.replace(/: .*/, ''), row.state])];
+  const signs = sign === undefined ? [] : [sign, withoutDetails(sign, ' (')];
+  const details = [...signs, ...(isWell ? [] : [row.now, withoutDetails(row.now, ': '), row.state])];
   if (mark === 'cause' && isLead === true)
     return [...signs.map((text) => `Look here: ${text}`), 'Look here first', 'Look here'];
   if (mark === 'cause') return [...details.map((text) => `Cause: ${text}`), 'Cause'];

@@ -10,6 +10,7 @@
  * For example, db-1 goes missing, and the node whose turn is first is down too. The second node posts "db-1: missing" 5
  * s later. The third node learns of that and sends nothing.
  */
+import { isHeartbeatSink } from '@starling/contract';
 import { limits } from '@starling/gossip';
 import { readPath, setting, type Task, type ValidSettingValues } from '@starling/runtime';
 import { addScrapedMetric } from '@starling/runtime/http';
@@ -117,7 +118,7 @@ export const notificationsFeature: Provider<typeof settings, OwnNeeds, Offers> =
 function watchDeliveries({ network }: Context): RunningFeature & { readonly offers: Offers } {
   const deliveries = new Deliveries((sender) =>
     Object.values(network.metrics([sender])).flatMap(({ name, attributes: { sink = '' } }) =>
-      name === failingMetric && !sink.startsWith('heartbeat ') ? sink : [],
+      name === failingMetric && !isHeartbeatSink(sink) ? sink : [],
     ),
   );
   network.onRecord(notificationsKind, (sender, notified) => deliveries.onRecord(sender, notified));

@@ -1,4 +1,7 @@
-/** Says why a node has no peers, from the reasons with which its connections were closed (PROTOCOL 7.3). */
+/**
+ * The only reader of the reasons with which connections were closed (PROTOCOL 7.3). A peer of any release sends its
+ * reason as a text.
+ */
 
 /**
  * Maps the reason why a connection was closed to a message for users. The reason itself is never shown, because the
@@ -27,4 +30,19 @@ const refusals: readonly (readonly [RegExp, string])[] = [
  */
 export function describeRefusal(closeReason: string): string | null {
   return refusals.find(([pattern]) => pattern.test(closeReason))?.[1] ?? null;
+}
+
+/**
+ * Returns true if this node has rejected a certificate. The node's own certificate proves no fault, since address
+ * translation may lead back to the node.
+ */
+export function isRefusedHere(closeReason: string): boolean {
+  return /^(?:refused here: TLS alert|certificate refused: (?!ourselves))/.test(closeReason);
+}
+
+/** Removes text chosen by the remote side, which is logged at level debug only. Keeps the number of a TLS alert. */
+export function withoutPeerText(reason: string): string {
+  const closed = /^closed by the other side(: TLS alert \d{1,3})?/.exec(reason);
+  if (closed === null) return reason;
+  return closed[1] === undefined ? closed[0] : `${closed[0]} (it rejects the certificate of this node)`;
 }

@@ -1,7 +1,7 @@
 /**
  * For each type of machine change, such as a reboot: its wording, and how likely it is to have caused a later fault.
  */
-import { type Change as ListedChange, printable } from '@starling/contract';
+import { type Change as ListedChange, packagesOf, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { isCreation } from '../../records/kubernetes/report-texts.js';
 import { serviceNameOf } from '../../platform/machine/unit-names.js';
@@ -24,7 +24,7 @@ interface TypeDefinition {
 const describePackages =
   (verb: string) =>
   ({ subject, others }: JournalEntry): string => {
-    const names = subject === '' ? [] : subject.split(', ');
+    const names = packagesOf(subject);
     const isOne = names.length + others === 1;
     const rest = `${others}${names.length > 0 ? ' more' : ''} ${others === 1 ? 'package' : 'packages'}`;
     const parts = others === 0 ? names : [...names, rest];

@@ -2,6 +2,7 @@
  * Keeps the list of a machine's recent changes, such as upgrades and restarts. Routine changes, such as a nightly
  * restart, are left out.
  */
+import { packagesOf } from '@starling/contract';
 import { typeDefinitions } from './change-types.js';
 import { burstGapMs, isWithin } from './file-changes.js';
 import { type JournalEntry, type ChangeType, journalKind, maxChanges, maxJournalBytes } from './record.js';
@@ -242,8 +243,7 @@ function withoutTransition({ transition: _, ...change }: JournalEntry): JournalE
 /** Returns a journal entry without the names of packages, units, containers, pods, programs and files, for privacy. */
 export function withoutNames(change: JournalEntry): JournalEntry {
   const { type, subject, others } = change;
-  if (isPackageRun(change))
-    return { ...change, subject: '', detail: '', others: others + (subject === '' ? 0 : subject.split(', ').length) };
+  if (isPackageRun(change)) return { ...change, subject: '', detail: '', others: others + packagesOf(subject).length };
   if (isReplacement(change) || workloadTypes.includes(type) || scannedTypes.includes(type)) {
     const { former: _former, units: _units, transition: _transition, ...rest } = change;
     return { ...rest, subject: '', detail: '' };

@@ -2,7 +2,7 @@
  * When several machines have the same fault, looks for a recent change or a property (kernel, system, label) that all
  * of these machines share and that no other machine has.
  */
-import { type Finding, type NodeStatus, printable, startMsOf } from '@starling/contract';
+import { type Finding, type NodeStatus, packagesOf, printable, startMsOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../../core/finder.js';
 import { type PlacedChange, typeDefinitions } from './change-types.js';
@@ -107,7 +107,7 @@ function isSameChange(a: Identity, b: Identity): boolean {
  */
 function overlaps(a: Identity, b: Identity): boolean {
   if (a.type !== b.type) return a.type === 'kernel' && b.type === 'boot';
-  return a.subject === '' || a.subject.split(', ').some((name) => b.subject.split(', ').includes(name));
+  return a.subject === '' || packagesOf(a.subject).some((name) => packagesOf(b.subject).includes(name));
 }
 
 function describeSharedChange(change: PlacedChange, when: string): string {

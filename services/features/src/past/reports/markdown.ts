@@ -7,6 +7,7 @@ import {
   type IncidentReport,
   type IncidentRow,
   printable,
+  repeatsFault,
   type ReportChart,
   type ReportRow,
   type ReportSpan,
@@ -51,7 +52,7 @@ export function markdownOf(report: IncidentReport, asOf: Pick<AsOf, 'name' | 'ti
   // The list of the chain has the whole text of the cause, which the page may cut off.
   const listed = chain.slice(-1).flatMap(faultsOf);
   const evidence = report.evidence.filter(
-    ({ text, lines }) => lines.length > 0 || !listed.some((span) => text.endsWith(span.text)),
+    ({ text, lines }) => lines.length > 0 || !listed.some((span) => repeatsFault(text, span.text)),
   );
   const blocks = [
     `# ${escape(title)}`,
