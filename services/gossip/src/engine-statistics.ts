@@ -13,4 +13,6 @@ export interface EngineStatistics {
   readonly addresses: number;
   /** Connections sought at the current size of the network. */
   readonly targetDegree: number;
+  /** Peers behind routers that need their connection to this node (PROTOCOL 6.18). */
+  readonly dependentPeers: number;
 }

@@ -218,8 +218,7 @@ class GossipEngine implements Engine {
       eagerPeers: peers.connected().filter((peer) => peer.eagerOrigins > 0).length,
       pendingVerifications: this.#admission.pendingVerifications,
       queuedBytes: peers.connected().reduce((sum, peer) => sum + peer.queuedBytes, 0),
-      addresses: this.#overlay.addresses.size,
-      targetDegree: this.#overlay.target,
+      ...this.#overlay.statistics(),
     };
   }
 
@@ -272,6 +271,8 @@ class GossipEngine implements Engine {
         return this.#overlay.onSeedsReplaced();
       case 'address-changed':
         return this.#overlay.onAddressChanged(input.address);
+      case 'lan-identified':
+        return this.#overlay.waysOut.onLanIdentified(input.lanId);
       case 'dial-wanted':
         return void this.#overlay.dialOnce(input.address);
       case 'dial-failed':
@@ -405,6 +406,8 @@ class GossipEngine implements Engine {
         return this.#antiEntropy.onDigestReply(peer, message);
       case 'join':
         return this.#overlay.onJoin(peer, message);
+      case 'branch':
+        return this.#overlay.onBranch(peer, message);
       case 'live':
         return this.#liveSamples.onMessage(peer, message);
       case 'question':

@@ -9,6 +9,7 @@ export { createEngine } from './released-defaults.js';
 export type { EngineStatistics } from './engine-statistics.js';
 export type { Capability } from './state/capabilities.js';
 export type { StoredBundle } from './state/stored-bundle.js';
+export { isPublicAddress } from './membership/address-scope.js';
 export { BoundedMap } from './state/bounded-map.js';
 export { TokenBucket } from './state/token-bucket.js';
 export { submissionLimits } from './dissemination/publisher.js';

@@ -117,6 +117,8 @@ export type Input =
   | { readonly type: 'seeds-replaced' }
   /** Other nodes reach this node at this address now. */
   | { readonly type: 'address-changed'; readonly address: Address }
+  /** The machines behind the router of this machine derive the same id. Null if the router is unknown (PROTOCOL 6.19). */
+  | { readonly type: 'lan-identified'; readonly lanId: Uint8Array | null }
   /** A member may run at this address, and this node wants to know which member (PROTOCOL 6.7). */
   | { readonly type: 'dial-wanted'; readonly address: Address }
   /** A `dial` did not lead to a connection. */

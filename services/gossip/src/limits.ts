@@ -105,6 +105,22 @@ export const limits = {
   /** From one peer. */
   maxJoinsPerMinute: 30,
 
+  /** Connections to reachable nodes that a node behind a router seeks. */
+  waysOut: 2,
+  /** A node needs no way out of its own if this many neighbours with smaller ids are served by a way out. */
+  hostsWithWaysOut: 2,
+  /** A dependent node with neighbours repeats its role at doubling intervals, up to this interval. */
+  maxRoleRepeatMs: 60_000,
+  /** A node with a public address counts as behind a router if it lacks connections for this time, and nobody dials it. */
+  unansweredJoinsMs: 30_000,
+  /** Maximum number of peers behind routers that a node keeps beyond its target. */
+  maxDependentPeers: 224,
+  /** Connections that dependent peers must leave free, so that a new node can still join. */
+  freeConnections: 8,
+  /** The number of neighbours to which a node passes the address of one peer behind a router. */
+  introducedNeighbours: 3,
+  maxLanIdBytes: 8,
+
   /** Messages for one peer that the transport has not sent yet, and the messages that wait behind them. */
   maxOutstandingMessages: 32,
   maxWaitingMessages: 256,
@@ -379,6 +395,7 @@ export const reportedLimits = [
   'maxEarlyMessages',
   'maxEarlyBytes',
   'maxJoinsPerMinute',
+  'maxDependentPeers',
   'maxWaitingMessages',
   'maxMissing',
   'maxPeerMissing',

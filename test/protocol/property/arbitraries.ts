@@ -75,6 +75,12 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ type: fc.constant('join' as const), steps: fc.nat(255), address: utf8Text(64) }),
   fc.record({ type: fc.constant('join' as const), steps: fc.nat(255), address: utf8Text(64), dialler: prefix }),
   fc.record({
+    type: fc.constant('branch' as const),
+    role: fc.constantFrom(...(['dependent', 'spare', 'reachable', 'served', 'stranded'] as const)),
+    address: utf8Text(64),
+    lanId: anyBytes(8),
+  }),
+  fc.record({
     type: fc.constant('live' as const),
     reader: prefix,
     bundle: fc.record({ hops: fc.nat(255), ageMs: fc.nat(86_400_000), bytes: anyBytes(200) }),

@@ -43,6 +43,7 @@ const messageFormats: Required<Formats<Message>> = {
   digest: ({ entries }, nameOf) => entries.map((entry) => formatId(entry, nameOf)).join(', '),
   'digest-reply': ({ prefixes }, nameOf) => prefixes.map((prefix) => nameOf(toHex(prefix))).join(', '),
   join: ({ address, steps }) => `of ${address}, ${pluralize(steps, 'step')} left`,
+  branch: ({ role }) => role,
   live: ({ reader, bundle }, nameOf) => `for ${nameOf(toHex(reader))}: ${formatBytes(bundle.bytes, nameOf)}`,
   question: ({ asker, number }, nameOf) => `${number} of ${nameOf(toHex(asker))}`,
   answer: ({ asker, number, origin }, nameOf) => `of ${nameOf(toHex(origin))} to ${number} of ${nameOf(toHex(asker))}`,

@@ -113,6 +113,7 @@ describe('a limit of the core', () => {
     pendingVerifications: 0,
     queuedBytes: 0,
     addresses: 1,
+    dependentPeers: 0,
     targetDegree: 2,
   };
 

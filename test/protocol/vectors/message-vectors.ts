@@ -104,6 +104,8 @@ const messages: readonly (readonly [string, Message])[] = [
     signed({ type: 'question', ...questionId, asked: [bytes(8), bytes(8, 8)], payload: bytes(0) }),
   ],
   ['answer', signed({ type: 'answer', ...questionId, origin: keyOf('second').publicKey, payload: bytes(130) })],
+  ['branch to a seed', { type: 'branch', role: 'dependent', address: '192.168.1.11:9740', lanId: bytes(8) }],
+  ['branch to a neighbour', { type: 'branch', role: 'served', address: '', lanId: bytes(0) }],
 ];
 
 export function messageVectors(): Plain {
@@ -151,6 +153,8 @@ export function refusedMessageVectors(): Plain {
     ['a question to 257 members', hex(`12 ${'00'.repeat(32)} 01 01 8102 ${prefix.repeat(257)} 00 ${'00'.repeat(64)}`)],
     ['a question of 2,049 bytes', hex(`12 ${'00'.repeat(32)} 01 01 00 8110 ${'00'.repeat(2_049 + 64)}`)],
     ['an answer with a trailing byte', hex(`13 ${'00'.repeat(32)} 01 01 ${'00'.repeat(32)} 00 ${'00'.repeat(65)}`)],
+    ['a branch with an unknown role', hex('14 05 00 00')],
+    ['a branch with a LAN id of 9 bytes', hex(`14 01 00 09 ${'00'.repeat(9)}`)],
   ];
   return refused.map(([name, bytes]) => ({ name, bytes }));
 }

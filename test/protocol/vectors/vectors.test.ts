@@ -61,6 +61,7 @@ describe('messages', () => {
         'live',
         'question',
         'answer',
+        'branch',
       ]),
     );
   });

@@ -117,6 +117,18 @@ export class BroadcastTree {
       if (origin.eager.includes(peer)) origin.eager = without(origin.eager, peer);
     }
     if (orphans.length > 0) this.findParents(orphans);
+    this.#offerBranch();
+  }
+
+  /**
+   * Pushes the bundles that come from inside to all ways out, until these peers prune the links again. A seed that got these
+   * bundles through the lost peer cannot know which of its many peers leads to their origins.
+   */
+  #offerBranch(): void {
+    const { peers, origins } = this.#context;
+    for (const wayOut of peers.connected().filter(({ isWayOut }) => isWayOut))
+      for (const origin of origins.all())
+        if (origin.isSelf || origin.parent?.isWayOut === false) this.#addEager(wayOut, origin);
   }
 
   /** Grafts random links for these origins, which also brings their bundles that are missing here. */
@@ -124,7 +136,11 @@ export class BroadcastTree {
     const { config, peers } = this.#context;
     const prefixes = origins.map(({ prefix }) => prefix);
     // Two, since one may itself get these bundles from this node. If both deliver, one is pruned.
-    for (const peer of pickMany(config.random, peers.connected(), limits.replacementParents))
+    // The hosts of a branch usually get these bundles from this node, and a way out usually has them.
+    const waysOut = peers.connected().filter(({ isWayOut }) => isWayOut);
+    const others = peers.connected().filter(({ isWayOut, isBranchHost }) => !isWayOut && !isBranchHost);
+    const candidates = others.length + waysOut.length > 0 ? others : peers.connected();
+    for (const peer of [...waysOut, ...pickMany(config.random, candidates, limits.replacementParents)])
       this.#graft(peer, prefixes);
   }
 
@@ -223,10 +239,9 @@ export class BroadcastTree {
     const { parent } = origin;
     if (parent === null || parent === peer) return false;
     if (origin.incarnation !== incarnation || origin.sequence !== sequence) return false;
-    const { zone, slowdown } = this.#context;
     // A slowed node keeps its routes, because each change brings a graft, duplicates and a prune.
-    if (slowdown.factor > 1) return false;
-    if (zone.isFar(peer.id) && !zone.isFar(parent.id)) return false;
+    if (this.#context.slowdown.factor > 1) return false;
+    if (this.#isFar(peer) && !this.#isFar(parent)) return false;
     return hops + 1 + limits.treeOptimizationHops <= origin.hops || this.#replacesFarParent(peer, parent, origin, hops);
   }
 
@@ -235,9 +250,13 @@ export class BroadcastTree {
    * node id. Without an order, the nodes of a zone could choose one another, and none would get the bundle from outside.
    */
   #replacesFarParent(peer: PeerConnection, parent: PeerConnection, origin: Origin, peerHops: number): boolean {
-    const { zone, config } = this.#context;
-    if (zone.isFar(peer.id) || !zone.isFar(parent.id)) return false;
-    return peerHops < origin.hops || (peerHops === origin.hops && (peer.id ?? '') < config.self);
+    if (this.#isFar(peer) || !this.#isFar(parent)) return false;
+    return peerHops < origin.hops || (peerHops === origin.hops && (peer.id ?? '') < this.#context.config.self);
+  }
+
+  /** A router separates peers as a zone does, so that a record crosses an uplink only once, also without labels. */
+  #isFar(peer: PeerConnection): boolean {
+    return peer.isWayOut || peer.isBranchHost || this.#context.zone.isFar(peer.id);
   }
 
   /** A slowed node grafts later, because a missing bundle usually waits in the node's own queues. */

@@ -5,6 +5,7 @@ import { nodeIdBytes } from './bytes.js';
 import type {
   Answer,
   Question,
+  BranchRole,
   BundleId,
   DigestEntry,
   Message,
@@ -30,10 +31,12 @@ export const codes: Readonly<Record<MessageType, number>> = {
   live: 16,
   question: 18,
   answer: 19,
+  branch: 20,
 };
 /** Type 0 is malformed. Every other type that is not listed here belongs to a later release. */
 const knownCodes: ReadonlySet<number> = new Set([0, ...Object.values(codes)]);
 const paths: readonly Push['path'][] = ['eager', 'graft', 'anti-entropy'];
+const branchRoles: readonly BranchRole[] = ['dependent', 'spare', 'reachable', 'served', 'stranded'];
 export const prefixBytes = 8;
 const tagBytes = 8;
 const nonceBytes = 32;
@@ -85,6 +88,9 @@ export function encodeMessage(message: Message, allocator?: Allocator): Uint8Arr
     case 'join':
       writer.u8(message.steps).text(message.address);
       if (message.dialler !== undefined) writer.bytes(message.dialler);
+      break;
+    case 'branch':
+      writer.u8(branchRoles.indexOf(message.role)).text(message.address).blob(message.lanId);
       break;
     case 'live':
       writeRelayedBundle(writer.bytes(message.reader), message.bundle);
@@ -196,6 +202,8 @@ function readMessage(reader: Reader): Message | null {
       return readDigestReply(reader);
     case codes.join:
       return readJoin(reader);
+    case codes.branch:
+      return readBranch(reader);
     case codes.live:
       return { type: 'live', reader: readPrefix(reader), bundle: readRelayedBundle(reader, limits.maxLiveSampleBytes) };
     case codes.question:
@@ -224,6 +232,17 @@ function readExchange(reader: Reader, type: 'question' | 'answer'): Message {
 function readJoin(reader: Reader): Message {
   const join = { type: 'join', steps: reader.u8(), address: reader.text(limits.maxAddressBytes) } as const;
   return reader.remaining > 0 ? { ...join, dialler: readPrefix(reader) } : join;
+}
+
+function readBranch(reader: Reader): Message | null {
+  const role = branchRoles[reader.u8()];
+  if (role === undefined) return null;
+  return {
+    type: 'branch',
+    role,
+    address: reader.text(limits.maxAddressBytes),
+    lanId: reader.blob(limits.maxLanIdBytes),
+  };
 }
 
 function readPush(reader: Reader): Message | null {

@@ -101,6 +101,22 @@ export interface Join {
   readonly dialler?: Uint8Array;
 }
 
+/**
+ * What a node behind a router tells a peer (PROTOCOL 6.17). A peer outside learns that the node is `dependent` on the
+ * connection, that the connection is `spare`, or that the node is `reachable` despite its router. A neighbour learns whether
+ * the node is `served` by a way out, or `stranded`.
+ */
+export type BranchRole = 'dependent' | 'spare' | 'reachable' | 'served' | 'stranded';
+
+export interface BranchMessage {
+  readonly type: 'branch';
+  readonly role: BranchRole;
+  /** The address that the sender advertises. Empty if it has none, and in a message to a neighbour. */
+  readonly address: Address;
+  /** Equal for the machines behind one router (PROTOCOL 6.19). Empty if unknown, and in a message to a neighbour. */
+  readonly lanId: Uint8Array;
+}
+
 /** A sample on its way to one reader (PROTOCOL 8.17). */
 export interface LiveSample {
   readonly type: 'live';
@@ -130,5 +146,17 @@ export interface Answer extends Omit<Question, 'type' | 'asked'> {
 }
 
 export type Message =
-  Hello | Proof | Push | IHaveMessage | Graft | Prune | Digest | DigestReply | Join | LiveSample | Question | Answer;
+  | Hello
+  | Proof
+  | Push
+  | IHaveMessage
+  | Graft
+  | Prune
+  | Digest
+  | DigestReply
+  | Join
+  | BranchMessage
+  | LiveSample
+  | Question
+  | Answer;
 export type MessageType = Message['type'];

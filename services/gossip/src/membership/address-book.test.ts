@@ -123,20 +123,20 @@ it('doubles the back-off up to its maximum, and resets it after a success', () =
   const waits = Array.from({ length: 10 }, () => {
     book.dial(address(1));
     book.recordFailure(address(1));
-    expect(book.pickCandidate(new Set(), 'skip-alive')).toBe(address(1));
-    expect(book.pickCandidate(new Set(), 'skip-recent')).toBeUndefined();
+    expect(book.pickCandidate(() => true, 'skip-alive')).toBe(address(1));
+    expect(book.pickCandidate(() => true, 'skip-recent')).toBeUndefined();
     const failedAtMs = context.nowMs;
-    while (book.pickCandidate(new Set(), 'skip-backoff') === undefined)
+    while (book.pickCandidate(() => true, 'skip-backoff') === undefined)
       context.now = { monotonicMs: context.nowMs + 500, wallMs: 0 };
     return context.nowMs - failedAtMs;
   });
   expect(waits).toEqual([1, 2, 4, 8, 16, 32, 60, 60, 60, 60].map((seconds) => seconds * limits.dialBackoffMs));
   book.recordSuccess(address(1));
-  expect(book.pickCandidate(new Set(), 'skip-recent')).toBe(address(1));
+  expect(book.pickCandidate(() => true, 'skip-recent')).toBe(address(1));
   book.recordFailure(address(1));
-  expect(book.pickCandidate(new Set(), 'skip-recent')).toBeUndefined();
+  expect(book.pickCandidate(() => true, 'skip-recent')).toBeUndefined();
   context.now = { monotonicMs: context.nowMs + limits.dialBackoffMs, wallMs: 0 };
-  expect(book.pickCandidate(new Set(), 'skip-recent')).toBe(address(1));
+  expect(book.pickCandidate(() => true, 'skip-recent')).toBe(address(1));
 });
 
 it('skips recent peers unless there is no other connection', () => {
@@ -158,7 +158,7 @@ it('offers a recent peer that is missing if its connection was closed in good or
   const offered = (wasLost: boolean, state: MemberState) => {
     getOrigin.mockReturnValue({ state } as Origin);
     book.rememberPeer(address(1), id, 1, wasLost);
-    return book.pickCandidate(new Set(), 'skip-recent');
+    return book.pickCandidate(() => true, 'skip-recent');
   };
   expect([offered(false, 'alive'), offered(false, 'suspect'), offered(false, 'failed')]).toEqual([
     undefined,

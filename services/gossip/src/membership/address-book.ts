@@ -26,9 +26,10 @@ interface AddressEntry {
 /**
  * `skip-recent` leaves out addresses in back-off and recent peers, `skip-backoff` only addresses in back-off, and
  * `skip-alive` only addresses whose node is alive. `skip-near` leaves out the same as `skip-recent`, and nodes in this
- * node's zone.
+ * node's zone. `skip-shed` leaves out addresses in back-off, and the recent peers that have closed the connection but still
+ * run.
  */
-export type DialFilter = 'skip-recent' | 'skip-backoff' | 'skip-alive' | 'skip-near';
+export type DialFilter = 'skip-recent' | 'skip-backoff' | 'skip-alive' | 'skip-near' | 'skip-shed';
 
 const untried = {
   failures: 0,
@@ -64,6 +65,10 @@ export class AddressBook {
 
   get diallingCount(): number {
     return this.#dialling.size;
+  }
+
+  get dialling(): Address[] {
+    return [...this.#dialling];
   }
 
   /** Known addresses without this node's. */
@@ -147,10 +152,16 @@ export class AddressBook {
   forgetPeer(address: Address): void {
     // In a small network, every node may know all addresses.
     if (this.#context.presentCount <= limits.maxRememberedPeers) return;
+    this.forget(address);
+  }
+
+  /** Drops the address of a peer in a network of any size. Peers behind routers cannot be dialled, and get no place. */
+  forget(address: Address): void {
     this.#rememberedEntries.delete(address);
     this.#learned.delete(address);
     this.remembered.removeAddress(address);
-    for (const peer of this.#context.peers.connected()) this.remembered.add({ address: peer.address, nodeId: peer.id });
+    for (const peer of this.#context.peers.connected())
+      if (!peer.isBranchHost) this.remembered.add({ address: peer.address, nodeId: peer.id });
   }
 
   /** Drops the addresses of former peers that left, or that did not return within `learnedAddressMs`. */
@@ -216,20 +227,25 @@ export class AddressBook {
   }
 
   /**
-   * A random address that is neither connected, nor our own, nor being dialled, nor left out by the filter. With
+   * A random wanted address that is neither our own, nor being dialled, nor left out by the filter. With
    * `includesRemembered`, half of the choices go to remembered peers, so that many dead seeds cannot keep them waiting,
    * nor many dead peers a seed.
    */
-  pickCandidate(connected: ReadonlySet<Address>, filter: DialFilter, includesRemembered = false): Address | undefined {
+  pickCandidate(
+    isWanted: (address: Address) => boolean,
+    filter: DialFilter,
+    includesRemembered = false,
+  ): Address | undefined {
     const { nowMs, config, zone, peers, origins } = this.#context;
     const isCandidate = ([address, entry]: readonly [Address, AddressEntry]): boolean =>
-      !connected.has(address) &&
+      isWanted(address) &&
       // A node may have several addresses.
       peers.findConnected(entry.nodeId ?? '') === undefined &&
       !this.isOwn(address) &&
       !this.#dialling.has(address) &&
       (filter === 'skip-alive' ? !this.#isAlive(entry) : entry.backoffUntilMs <= nowMs) &&
       ((filter !== 'skip-recent' && filter !== 'skip-near') || !this.#isRecentPeer(entry)) &&
+      (filter !== 'skip-shed' || entry.wasLost || !this.#isRecentPeer(entry) || !this.#isRunning(entry)) &&
       (filter !== 'skip-near' || zone.isFar(entry.nodeId));
     const candidates = [...this.#discovered, ...this.#learned].filter(isCandidate);
     const remembered = includesRemembered ? this.#onlyRemembered().filter(isCandidate) : [];

@@ -59,14 +59,14 @@ export function diallersOf<T extends Member>(address: Address, members: readonly
 }
 
 /** FNV-1a with 32 bits, of an ASCII text. */
-function hashText(text: string): number {
+export function hashText(text: string): number {
   let hash = 0x811c9dc5;
   for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
   return hash;
 }
 
 /** The finalizer of MurmurHash3. The choice is public, so it needs an even spread and no secrecy. */
-function mix(word: number): number {
+export function mix(word: number): number {
   const first = Math.imul(word ^ (word >>> 16), 0x85ebca6b);
   const second = Math.imul(first ^ (first >>> 13), 0xc2b2ae35);
   return (second ^ (second >>> 16)) >>> 0;

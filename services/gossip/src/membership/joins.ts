@@ -15,6 +15,7 @@ import type { PeerConnection } from '../state/peers.js';
 import { pick, pickMany } from '../state/random.js';
 import { diallerCount, diallersOf, networkOf } from './diallers.js';
 import { targetDegree } from './target-degree.js';
+import type { WaysOut } from './ways-out.js';
 
 /** The connections that a node lacks: in its zone, and in all. */
 export interface Lack {
@@ -22,21 +23,32 @@ export interface Lack {
   readonly total: number;
 }
 
+/** Whether the sender of a join has begun it. A relay always leaves fewer steps. */
+export function isOwnJoin({ steps, dialler }: Join): boolean {
+  return steps === (dialler === undefined ? limits.joinSteps : limits.maxJoinHops);
+}
+
 export class Joins {
   readonly #context: Context;
   readonly #outbox: Outbox;
+  readonly #waysOut: WaysOut;
   readonly #dial: (address: Address) => boolean;
 
   /** @param dial returns false if this node is connected to the address already, or has too many pending dials */
-  constructor(context: Context, outbox: Outbox, dial: (address: Address) => boolean) {
+  constructor(context: Context, outbox: Outbox, waysOut: WaysOut, dial: (address: Address) => boolean) {
     this.#context = context;
     this.#outbox = outbox;
+    this.#waysOut = waysOut;
     this.#dial = dial;
   }
 
   /** Asks for the connections that this node lacks, as far as members are left that may dial it. */
   ask(address: Address, lack: Lack): void {
     const { config, peers, zone } = this.#context;
+    // A seed outside passes such a join to a neighbour of this node (PROTOCOL 6.19).
+    if (this.#waysOut.staysInside(address))
+      for (const seed of this.#waysOut.seeds())
+        this.#outbox.send(seed, { type: 'join', steps: limits.joinSteps, address });
     const diallers = this.#limitedDiallersOf(address);
     const hasNeighbour = peers.connected().some((peer) => networkOf(peer.address) === networkOf(address));
     if (diallers === null || hasNeighbour) return this.#startWalks(address, lack);
@@ -50,12 +62,13 @@ export class Joins {
   }
 
   #startWalks(address: Address, lack: Lack): void {
-    const { config, peers, zone } = this.#context;
-    const near = peers.connected().filter(({ id }) => !zone.isFar(id));
-    const receivers = lack.near > 0 && near.length > 0 ? near : peers.connected();
+    const { config, zone } = this.#context;
+    const peers = this.#peersFor(address);
+    const near = peers.filter(({ id }) => !zone.isFar(id));
+    const receivers = lack.near > 0 && near.length > 0 ? near : peers;
     const walks = Math.min(Math.max(lack.near, lack.total), limits.maxDials);
     // A single peer gets all walks: if it went away before a second peer is found, this node might know no address.
-    const isOnlyPeer = peers.connected().length === 1;
+    const isOnlyPeer = peers.length === 1;
     for (const peer of pickMany(config.random, receivers, walks))
       for (let i = 0; i < (isOnlyPeer ? walks : 1); i++)
         this.#outbox.send(peer, { type: 'join', steps: limits.joinSteps, address });
@@ -125,7 +138,13 @@ export class Joins {
   }
 
   #relaysFor(sender: PeerConnection | null, address: Address): readonly PeerConnection[] {
-    return this.#context.peers.connected().filter((peer) => peer !== sender && peer.address !== address);
+    return this.#peersFor(address).filter((peer) => peer !== sender && peer.address !== address);
+  }
+
+  /** Returns the peers that may get a join with this address. A private address stays behind its router (PROTOCOL 6.16). */
+  #peersFor(address: Address): readonly PeerConnection[] {
+    const peers = this.#context.peers.connected();
+    return this.#waysOut.staysInside(address) ? peers.filter((peer) => !this.#waysOut.isOutside(peer.address)) : peers;
   }
 
   /** Returns null if the network is so small that every member may dial. */

@@ -1,24 +1,31 @@
 /**
  * The peer-to-peer overlay: keeps about `target` random connections, most of them within the zone of this node if it has one
  * (PROTOCOL 6). Dials known addresses, asks discovery, starts random walks to join, closes surplus connections, and dials one
- * more peer now and then so that the halves of a partition find each other again.
+ * more peer now and then so that the halves of a partition find each other again. ways-out.ts and branches.ts have the rules
+ * for nodes behind routers.
  */
 import type { Outbox } from '../dissemination/outbox.js';
-import type { Address, Join } from '../format/message.js';
+import type { EngineStatistics } from '../engine-statistics.js';
+import type { Address, BranchMessage, Join } from '../format/message.js';
 import { limits } from '../limits.js';
 import type { Context } from '../state/context.js';
 import type { PeerConnection } from '../state/peers.js';
 import { pickMany, randomBetween } from '../state/random.js';
 import { AddressBook } from './address-book.js';
+import { isAddress, isLocalAddress, isPublicAddress, privateRangeOf } from './address-scope.js';
+import { Branches } from './branches.js';
 import { type ConnectionManager, peerCloseCodes } from './connection-manager.js';
-import { Joins } from './joins.js';
+import { isOwnJoin, Joins } from './joins.js';
 import { targetDegree } from './target-degree.js';
+import { WaysOut } from './ways-out.js';
 
 export class Overlay {
   readonly #context: Context;
   readonly #joins: Joins;
   readonly #connections: ConnectionManager;
+  readonly #branches: Branches;
   readonly addresses: AddressBook;
+  readonly waysOut: WaysOut;
   #discoverAtMs = 0;
   #discoverWaitMs: number = limits.discoverBackoffMs;
   /** Earliest next dial beyond the target: while a partition is suspected, and in a healthy network. */
@@ -34,9 +41,12 @@ export class Overlay {
 
   constructor(context: Context, outbox: Outbox, connections: ConnectionManager) {
     this.#context = context;
-    this.#joins = new Joins(context, outbox, (address) => this.dialOnce(address));
     this.#connections = connections;
+    this.#branches = new Branches(context, outbox);
     this.addresses = new AddressBook(context);
+    this.waysOut = new WaysOut(context, outbox, this.addresses);
+    const dial = (address: Address): boolean => this.waysOut.answersJoin(address) && this.dialOnce(address);
+    this.#joins = new Joins(context, outbox, this.waysOut, dial);
   }
 
   start(): void {
@@ -75,7 +85,9 @@ export class Overlay {
 
   onPeerUp(peer: PeerConnection): void {
     this.#firstPeerAtMs = Math.min(this.#firstPeerAtMs, this.#context.nowMs);
-    this.addresses.remembered.add({ address: peer.address, nodeId: peer.id });
+    this.waysOut.onPeerUp(peer);
+    this.#branches.onPeerUp(peer);
+    if (!peer.isBranchHost) this.addresses.remembered.add({ address: peer.address, nodeId: peer.id });
     this.#resetJoinWait(peer);
   }
 
@@ -91,7 +103,10 @@ export class Overlay {
       this.#hadPeers = true;
       this.addresses.recordSuccess(peer.address);
     }
-    if (peer.id !== null) this.addresses.rememberPeer(peer.address, peer.id, peer.hello?.incarnation ?? 0, isLost);
+    if (peer.isBranchHost && !this.addresses.isDiscovered(peer.address)) this.addresses.forget(peer.address);
+    else if (peer.id !== null) this.addresses.rememberPeer(peer.address, peer.id, peer.hello?.incarnation ?? 0, isLost);
+    this.#branches.remove(peer);
+    this.waysOut.onPeerDown(peer);
     this.#resetJoinWait(peer);
     if (peers.connected().length === 0) {
       this.#discoverWaitMs = limits.discoverBackoffMs;
@@ -105,6 +120,7 @@ export class Overlay {
     if (address === this.#context.advertise) return;
     this.#context.advertise = address;
     this.addresses.replaceOwn(address);
+    this.waysOut.onAddressChanged();
     this.#joinAtMs = 0;
     this.#joinWaitMs = limits.overlayIntervalMs;
     this.#context.timers.setNoLaterThan('overlay', this.#context.nowMs + limits.overlayIntervalMs);
@@ -112,13 +128,54 @@ export class Overlay {
 
   /** Checks a peer's join, and relays or answers the join (PROTOCOL 6.7). */
   onJoin(peer: PeerConnection, join: Join): void {
-    const { nowMs, advertise } = this.#context;
     const { address } = join;
-    if (!peer.quota.joins.tryTake(1, nowMs)) return this.#context.reportLimitReached('maxJoinsPerMinute');
-    if (this.addresses.isOwn(address) || !isAddress(address)) return;
+    if (!this.#admitsRequest(peer, address) || this.addresses.isOwn(address)) return;
+    const isFromOutside = this.waysOut.isOutside(peer.address);
+    if (isFromOutside && !isPublicAddress(address)) this.#onPrivateJoinFromOutside(peer, join);
+    else if (isFromOutside && isOwnJoin(join) && peer.isBranchHost) this.#branches.introduce(peer, address);
+    else this.#joins.relay(peer, join);
+  }
+
+  /** A peer reports its role behind a router (PROTOCOL 6.17). */
+  onBranch(peer: PeerConnection, message: BranchMessage): void {
+    const { role, address } = message;
+    if (role === 'served' || role === 'stranded') return this.waysOut.onNeighbourRole(peer, role);
+    this.#noteBranchHost(peer, () => this.#branches.onRole(peer, message));
+    if (this.#admitsRequest(peer, address)) this.#branches.introduce(peer, address);
+  }
+
+  /** Whether a peer may have this address dialled. Takes one request from the peer's quota. */
+  #admitsRequest(peer: PeerConnection, address: Address): boolean {
+    const { nowMs, advertise } = this.#context;
+    if (!peer.quota.joins.tryTake(1, nowMs)) {
+      this.#context.reportLimitReached('maxJoinsPerMinute');
+      return false;
+    }
     // Otherwise a member could make others dial services of their own machine or its cloud provider.
-    if (isLocalAddress(address) && !isLocalAddress(advertise ?? '')) return;
-    this.#joins.relay(peer, join);
+    return isAddress(address) && (!isLocalAddress(address) || isLocalAddress(advertise ?? ''));
+  }
+
+  /** PROTOCOL 6.19. */
+  #onPrivateJoinFromOutside(peer: PeerConnection, join: Join): void {
+    const { advertise, origins } = this.#context;
+    const { address, steps, dialler } = join;
+    const isSeed = this.addresses.isDiscovered(peer.address);
+    if (isSeed && steps === 0 && dialler !== undefined && origins.findByPrefix(dialler)?.isSelf === true) {
+      this.dialOnce(address);
+    } else if (isSeed || this.waysOut.isBehindRouter) {
+      // A seed of an earlier release relays every join. The range is the only hint that the asker may be a neighbour.
+      if (advertise !== null && privateRangeOf(address) === privateRangeOf(advertise)) this.#joins.relay(peer, join);
+    } else {
+      this.#noteBranchHost(peer, () => this.#branches.onPrivateJoin(peer));
+      if (isOwnJoin(join)) this.#branches.introduce(peer, address);
+    }
+  }
+
+  /** Drops the peer's address from the remembered peers if the update shows that the peer is behind a router. */
+  #noteBranchHost(peer: PeerConnection, update: () => void): void {
+    const wasKnown = peer.isBranchHost;
+    update();
+    if (!wasKnown && peer.isBranchHost) this.addresses.forget(peer.address);
   }
 
   /**
@@ -142,10 +199,16 @@ export class Overlay {
     this.addresses.forgetDeparted();
     if (nowMs - this.#firstPeerAtMs >= limits.learnedAddressMs) this.addresses.remembered.removeUnknown();
     this.#discover();
+    this.waysOut.review(this.#lacksPeersAmongMany);
     this.#fill();
     this.#startJoinWalks();
+    this.#trimAcrossRouters();
     this.#trim();
     this.#reconnect();
+  }
+
+  statistics(): Pick<EngineStatistics, 'addresses' | 'targetDegree' | 'dependentPeers'> {
+    return { addresses: this.addresses.size, targetDegree: this.target, dependentPeers: this.#branches.dependentCount };
   }
 
   /** Connections sought at the current size of the network. */
@@ -162,6 +225,16 @@ export class Overlay {
     const { slowdown, presentCount } = this.#context;
     if (slowdown.factor === 1) return this.target;
     return Math.min(this.target, targetDegree(presentCount, { type: 'logarithmic' }));
+  }
+
+  /**
+   * Whether this node lacks peers although several members could dial it. In a smaller network, random walks often miss the
+   * last member, and no seed closes a connection.
+   */
+  get #lacksPeersAmongMany(): boolean {
+    const { peers, presentCount } = this.#context;
+    const target = this.#affordableTarget;
+    return peers.connected().length < target && presentCount - 1 > target + limits.surplusConnections;
   }
 
   get #missingConnections(): number {
@@ -194,16 +267,38 @@ export class Overlay {
 
   /** Dials known addresses while connections are missing (PROTOCOL 6.4). */
   #fill(): void {
-    const connected = this.#connectedAddresses();
-    const missing = this.#missingConnections;
+    this.#dialWaysOut();
+    const isWanted = this.#wantedAddresses();
+    // Dependent peers do not count, or a busy seed would not connect to the other seeds.
+    const missing = this.#missingConnections + this.#branches.dependentCount;
     const missingFar = this.#missingFarConnections;
     const filter = this.#context.peers.size === 0 ? 'skip-backoff' : missing > 0 ? 'skip-recent' : 'skip-near';
     const dials = Math.min(Math.max(missing, missingFar), limits.maxDials - this.addresses.diallingCount);
     for (let i = 0; i < dials; i++) {
-      const address = this.addresses.pickCandidate(connected, filter, this.#needsRememberedPeers);
+      const address = this.addresses.pickCandidate(isWanted, filter, this.#needsRememberedPeers);
       if (address === undefined) return;
       this.addresses.dial(address);
     }
+  }
+
+  /** Dials a restarted seed at once. Without any way out, a node also returns at once to a seed that has shed it (PROTOCOL 6.17). */
+  #dialWaysOut(): void {
+    while (this.waysOut.missingCount > 0 && this.addresses.diallingCount < limits.maxDials) {
+      const isWanted = this.#wantedAddresses();
+      const address = this.addresses.pickCandidate(
+        (candidate) => isWanted(candidate) && this.waysOut.isOutside(candidate),
+        this.waysOut.isConnected ? 'skip-shed' : 'skip-backoff',
+        this.#needsRememberedPeers,
+      );
+      if (address === undefined) return;
+      this.addresses.dial(address);
+    }
+  }
+
+  /** Returns the test for the addresses that this node would dial to get one more connection. */
+  #wantedAddresses(): (address: Address) => boolean {
+    const connected = this.#connectedAddresses();
+    return (address) => !connected.has(address) && this.waysOut.mayDial(address);
   }
 
   get #needsRememberedPeers(): boolean {
@@ -231,17 +326,31 @@ export class Overlay {
     const missingNear = this.#joinWaitMs < limits.maxJoinWaitMs ? this.#missingNearConnections : 0;
     const lack = { near: missingNear, total: Math.min(this.#missingConnections, presentCount - 1 - peers.size) };
     if (advertise === null || nowMs < this.#joinAtMs || Math.max(lack.near, lack.total) <= 0) return;
-    const hasCandidate = () => this.addresses.pickCandidate(this.#connectedAddresses(), 'skip-recent') !== undefined;
+    const hasCandidate = () => this.addresses.pickCandidate(this.#wantedAddresses(), 'skip-recent') !== undefined;
     if (missingNear <= 0 && hasCandidate()) return;
     this.#joins.ask(advertise, lack);
     this.#joinAtMs = nowMs + randomBetween(config.random, 1, 3) * this.#joinWaitMs;
     this.#joinWaitMs = Math.min(limits.maxJoinWaitMs, 2 * this.#joinWaitMs);
   }
 
+  /** Closes the connections that a node behind a router does not need, and the dependent peers beyond the limit (PROTOCOL 6.17, 6.18). */
+  #trimAcrossRouters(): void {
+    const seeds = this.waysOut.surplusSeeds();
+    // During a partition, a further seed may be the only connection to the other part.
+    const surplus = seeds.length > 0 && this.#isPartitionSuspected() ? [] : seeds;
+    const isOldEnough = ({ openedAtMs }: PeerConnection) => this.#context.nowMs - openedAtMs >= limits.crowdedMinAgeMs;
+    for (const peer of [...surplus, ...this.#branches.spare()].filter(isOldEnough))
+      this.#connections.close(peer, peerCloseCodes.surplus, 'more connections than wanted');
+    for (const peer of this.#branches.excess().filter(isOldEnough)) {
+      this.#context.reportLimitReached('maxDependentPeers');
+      this.#connections.close(peer, peerCloseCodes.surplus, 'no room for another peer behind a router');
+    }
+  }
+
   /** Closes a quarter of the surplus connections, and only older ones, so that new nodes have time to find others (PROTOCOL 6.8). */
   #trim(): void {
     const { nowMs, config, peers, zone } = this.#context;
-    const surplus = peers.connected().length - this.target - limits.surplusConnections;
+    const surplus = peers.connected().length - this.#branches.dependentCount - this.target - limits.surplusConnections;
     if (surplus <= 0) return;
     const minAgeMs = surplus > this.target ? limits.crowdedMinAgeMs : limits.surplusMinAgeMs;
     const candidates = this.#unprotectedPeers().filter((peer) => nowMs - peer.openedAtMs >= minAgeMs);
@@ -258,7 +367,8 @@ export class Overlay {
    * All but the `target` most trustworthy peers. As in Bitcoin Core, these are protected so that nodes that keep reconnecting
    * cannot displace all others: first the peers at addresses of discovery that this node dialled, then the parents of most
    * origins. Other dials do not count, since a node can cause them by a join. Some peers of other zones are always protected,
-   * since anybody can claim the zone of this node.
+   * since anybody can claim the zone of this node. Dependent peers are neither protected nor unprotected here, so that they
+   * take no place from the others.
    */
   #unprotectedPeers(): readonly PeerConnection[] {
     const { origins, peers } = this.#context;
@@ -268,7 +378,10 @@ export class Overlay {
       if (peer.direction === 'dialled' && this.addresses.isDiscovered(peer.address))
         scores.set(peer, Number.MAX_SAFE_INTEGER);
     const scoreOf = (peer: PeerConnection) => scores.get(peer) ?? 0;
-    const sorted = [...peers.connected()].sort((a, b) => scoreOf(b) - scoreOf(a));
+    const sorted = peers
+      .connected()
+      .filter((peer) => !this.#branches.isDependent(peer))
+      .sort((a, b) => scoreOf(b) - scoreOf(a));
     const near = this.#nearPeers(sorted);
     const far = sorted.filter((peer) => !near.includes(peer));
     const keptFar = Math.min(far.length, Math.max(limits.farConnections, this.target - near.length));
@@ -283,7 +396,7 @@ export class Overlay {
     if (nowMs < this.#extraDialAtMs && !this.addresses.hasUntried(connected) && !this.#isPartitionSuspected()) return;
     const jitter = randomBetween(config.random, 0.75, 1.25);
     this.#extraDialAtMs = nowMs + limits.extraDialIntervalMs * jitter;
-    const address = this.addresses.pickCandidate(connected, 'skip-alive', true);
+    const address = this.addresses.pickCandidate((candidate) => !connected.has(candidate), 'skip-alive', true);
     // A suspect peer may still be connected. Keep the timer due, to dial it once it disconnects.
     if (address === undefined) return;
     this.#partitionDialAtMs = nowMs + limits.partitionDialIntervalMs * jitter;
@@ -307,14 +420,4 @@ export class Overlay {
         )
     );
   }
-}
-
-/** Loopback, link-local and unspecified addresses, and IPv4 addresses in IPv6 form. */
-function isLocalAddress(address: Address): boolean {
-  return /^(?:0\.|127\.|169\.254\.|\[(?:0{0,4}:|fe[89ab]))/i.test(address);
-}
-
-/** An IP literal and a port; the transport checks the numbers. Leading zeros would give one IPv4 address many spellings. */
-function isAddress(text: string): boolean {
-  return /^(?:(?!0\d)\d{1,3}(?:\.(?!0\d)\d{1,3}){3}|\[[0-9a-fA-F:.]{2,45}\]):\d{1,5}$/.test(text);
 }

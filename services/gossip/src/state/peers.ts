@@ -49,6 +49,12 @@ export class PeerConnection {
   readonly earlyMessages: Uint8Array[] = [];
   earlyBytes = 0;
 
+  // Written by ways-out.ts and branches.ts.
+  /** Whether this node is behind a router, and the peer is outside (PROTOCOL 6.17). */
+  isWayOut = false;
+  /** Whether the peer is behind a router, and this node is outside (PROTOCOL 6.18). */
+  isBranchHost = false;
+
   // Written by outbox.ts.
   /** Bundles to push, by origin, without superseded ones. */
   readonly queuedBundles = new Map<NodeId, StoredBundle[]>();

@@ -25,6 +25,7 @@ const shortest: { readonly [T in Message['type']]: Extract<Message, { type: T }>
   digest: { type: 'digest', ...everything, entries: [] },
   'digest-reply': { type: 'digest-reply', prefixes: [], continueAt: null },
   join: { type: 'join', steps: 0, address: '' },
+  branch: { type: 'branch', role: 'spare', address: '', lanId: nothing },
   live: { type: 'live', reader: nothing, bundle: { hops: 0, ageMs: 0, bytes: nothing } },
   question: { type: 'question', ...exchange, asked: [] },
   answer: { type: 'answer', ...exchange, origin: nothing },
@@ -107,6 +108,10 @@ export function addressOfJoin(message: Uint8Array): string | null {
 
 export function buildJoin(address: string, steps = 5, diallerId?: Uint8Array): Uint8Array {
   return encodeMessage({ type: 'join', steps, address, ...(diallerId && { dialler: prefixOf(diallerId) }) });
+}
+
+export function buildBranch(address: string, lanId: Uint8Array = nothing): Uint8Array {
+  return encodeMessage({ type: 'branch', role: 'dependent', address, lanId });
 }
 
 function prefixOf(id: Uint8Array): Uint8Array {

@@ -1,0 +1,164 @@
+/**
+ * The part of a reachable node that serves peers behind routers (PROTOCOL 6.18, 6.19). The node keeps the peers that depend
+ * on it, and passes the address of such a peer only to that peer's neighbours.
+ *
+ * Equal private ranges prove nothing, since most shops use the same range. Two peers are neighbours if their LAN ids show
+ * the same router. The public address decides only where a LAN id is missing.
+ */
+import type { Outbox } from '../dissemination/outbox.js';
+import { kinds } from '../format/bundle.js';
+import { fromHex, toHex } from '../format/bytes.js';
+import { protocolCapabilities } from '../format/capabilities.js';
+import { prefixBytes } from '../format/codec.js';
+import type { Address, BranchMessage, BranchRole } from '../format/message.js';
+import { limits } from '../limits.js';
+import type { Context } from '../state/context.js';
+import type { PeerConnection } from '../state/peers.js';
+import { isPublicAddress, subnetOf } from './address-scope.js';
+import { networkOf } from './diallers.js';
+
+/** What this node knows about a peer behind a router. */
+interface BranchHost {
+  readonly peer: PeerConnection;
+  /** The IPv4 address or IPv6 /64 from which the peer's packets arrive. */
+  readonly source: string;
+  /** False if the peer has sent no `branch` message, as a node of an earlier release does not. */
+  readonly hasAnnounced: boolean;
+  readonly role: BranchRole;
+  /** In hexadecimal; empty if unknown. */
+  readonly lanId: string;
+  /** The subnet of the peer's own address; empty if unknown. */
+  readonly subnet: string;
+  introductions: number;
+}
+
+export class Branches {
+  readonly #context: Context;
+  readonly #outbox: Outbox;
+  readonly #hosts = new Map<PeerConnection, BranchHost>();
+
+  constructor(context: Context, outbox: Outbox) {
+    this.#context = context;
+    this.#outbox = outbox;
+  }
+
+  get dependentCount(): number {
+    return this.#dependents().length;
+  }
+
+  isDependent(peer: PeerConnection): boolean {
+    return this.#hosts.get(peer)?.role === 'dependent';
+  }
+
+  onRole(peer: PeerConnection, { role, address, lanId }: BranchMessage): void {
+    if (role === 'reachable' && isPublicAddress(address)) return this.remove(peer);
+    this.#add(peer, { hasAnnounced: true, role, lanId: toHex(lanId), subnet: subnetOf(address) });
+  }
+
+  /**
+   * A peer at a public address has sent a join with a private address. A node of an earlier release shows only in this way
+   * that it is behind a router. Its neighbours may send all their joins through it, so they count as dependent too.
+   */
+  onPrivateJoin(peer: PeerConnection): void {
+    if (this.#hosts.has(peer)) return;
+    const source = networkOf(peer.address);
+    for (const other of this.#context.peers.connected())
+      if (!this.#hosts.has(other) && networkOf(other.address) === source) this.#addUnannounced(other);
+  }
+
+  onPeerUp(peer: PeerConnection): void {
+    const source = networkOf(peer.address);
+    if ([...this.#hosts.values()].some((host) => !host.hasAnnounced && host.source === source))
+      this.#addUnannounced(peer);
+  }
+
+  remove(peer: PeerConnection): void {
+    peer.isBranchHost = false;
+    this.#hosts.delete(peer);
+  }
+
+  /**
+   * Asks one neighbour of the peer to dial the peer's address. The neighbours with the next smaller ids take turns. So the
+   * hosts of a branch form a ring, and a member that keeps asking always meets the same few hosts.
+   */
+  introduce(peer: PeerConnection, address: Address): void {
+    const asker = this.#hosts.get(peer);
+    if (asker === undefined || !this.#isSettled(asker)) return;
+    if (isPublicAddress(address) && networkOf(address) !== asker.source) return;
+    const neighbours = [...this.#hosts.values()]
+      .filter((other) => other !== asker && this.#isSettled(other) && this.#areNeighbours(asker, other))
+      .map((other) => other.peer);
+    const next = predecessorsOf(peer, neighbours).slice(0, limits.introducedNeighbours);
+    const receiver = next[asker.introductions % next.length];
+    if (receiver === undefined) return;
+    asker.introductions += 1;
+    const readsNames = this.#context.capabilities.peerHas(receiver, protocolCapabilities.namedDiallers);
+    const dialler = readsNames ? fromHex((receiver.id ?? '').slice(0, 2 * prefixBytes)) : null;
+    this.#outbox.send(receiver, { type: 'join', steps: 0, address, ...(dialler && { dialler }) });
+  }
+
+  /**
+   * Returns the dependent peers for which there is no room. The source address with the most peers loses its newest peer
+   * first, so that a newcomer displaces nobody but the further hosts of a larger branch.
+   */
+  excess(): PeerConnection[] {
+    const dependents = this.#dependents();
+    const otherCount = this.#context.peers.connected().length - dependents.length;
+    const room = Math.min(limits.maxDependentPeers, limits.maxConnections - limits.freeConnections - otherCount);
+    if (dependents.length <= room) return [];
+    const counts = new Map<string, number>();
+    return dependents
+      .sort((a, b) => a.peer.openedAtMs - b.peer.openedAtMs)
+      .map(({ peer, source }) => {
+        const turn = counts.get(source) ?? 0;
+        counts.set(source, turn + 1);
+        return { peer, turn };
+      })
+      .sort((a, b) => a.turn - b.turn)
+      .slice(Math.max(0, room))
+      .map(({ peer }) => peer);
+  }
+
+  /** Returns the peers that have declared their connection spare, since they reach this node through their neighbours. */
+  spare(): PeerConnection[] {
+    return [...this.#hosts.values()].filter(({ role }) => role === 'spare').map(({ peer }) => peer);
+  }
+
+  #dependents(): BranchHost[] {
+    return [...this.#hosts.values()].filter(({ role }) => role === 'dependent');
+  }
+
+  #addUnannounced(peer: PeerConnection): void {
+    this.#add(peer, { hasAnnounced: false, role: 'dependent', lanId: '', subnet: '' });
+  }
+
+  #add(peer: PeerConnection, facts: Omit<BranchHost, 'peer' | 'source' | 'introductions'>): void {
+    const introductions = this.#hosts.get(peer)?.introductions ?? 0;
+    this.#hosts.set(peer, { ...facts, peer, source: networkOf(peer.address), introductions });
+    peer.isBranchHost = true;
+  }
+
+  /** A join can overtake the `branch` message, without which strangers behind one carrier would pass as neighbours. */
+  #isSettled({ peer, hasAnnounced }: BranchHost): boolean {
+    return hasAnnounced || this.#context.nowMs - peer.openedAtMs >= limits.handshakeDeadlineMs;
+  }
+
+  #areNeighbours(a: BranchHost, b: BranchHost): boolean {
+    if (a.lanId !== '' && a.lanId === b.lanId) return true;
+    if (a.source !== b.source) return false;
+    const { origins, zone } = this.#context;
+    const isSameZone = zone.isShared(a.peer.id, b.peer.id);
+    // Two routers behind one public address belong to two customers of a carrier, or to two subnets of one office.
+    if (a.lanId !== '' && b.lanId !== '') return isSameZone && a.subnet !== b.subnet;
+    const members = [a, b].map(({ peer }) => origins.get(peer.id ?? ''));
+    if (members.some((member) => member?.currentBundle(kinds.descriptor) === undefined)) return false;
+    return isSameZone || members.some((member) => member?.zone === null);
+  }
+}
+
+/** Returns the others in the falling order of their ids, beginning below the id of the peer. */
+function predecessorsOf(peer: PeerConnection, others: readonly PeerConnection[]): PeerConnection[] {
+  const ring = [peer, ...others].sort((a, b) => ((a.id ?? '') < (b.id ?? '') ? 1 : -1));
+  const at = ring.indexOf(peer);
+  return [...ring.slice(at + 1), ...ring.slice(0, at)];
+}

@@ -1,0 +1,202 @@
+/**
+ * The part of a node that may be behind a router (PROTOCOL 6.16, 6.17). Nobody outside can dial such a node, so the node keeps
+ * two connections to reachable nodes, its ways out, and asks these nodes not to close them. In a branch of many hosts, only
+ * the hosts with the smallest ids keep ways out, so that the connections on the uplink do not grow with the branch.
+ */
+import type { Outbox } from '../dissemination/outbox.js';
+import { type NodeId, toHex } from '../format/bytes.js';
+import { protocolCapabilities } from '../format/capabilities.js';
+import type { Address, BranchRole } from '../format/message.js';
+import { limits } from '../limits.js';
+import { BoundedMap } from '../state/bounded-map.js';
+import type { Context } from '../state/context.js';
+import type { PeerConnection } from '../state/peers.js';
+import type { AddressBook } from './address-book.js';
+import { isPublicAddress } from './address-scope.js';
+import { hashText, mix, networkOf } from './diallers.js';
+
+export class WaysOut {
+  readonly #context: Context;
+  readonly #outbox: Outbox;
+  readonly #addresses: AddressBook;
+  #lanId: Uint8Array = new Uint8Array(0);
+  /** The recent peers outside that this node has dialled. */
+  readonly #dialledOutside = new BoundedMap<NodeId, true>(limits.maxRememberedPeers);
+  #wasDialledFromOutside = false;
+  /** How long this node has lacked connections although it had a peer outside. */
+  #lackingMs = 0;
+  #reviewedAtMs = 0;
+  /** The last `branch` message to each peer. */
+  readonly #announced = new Map<PeerConnection, { readonly content: string; readonly atMs: number }>();
+  /** The neighbours whose last `branch` message had the role `served`. */
+  readonly #servedNeighbours = new Set<PeerConnection>();
+
+  constructor(context: Context, outbox: Outbox, addresses: AddressBook) {
+    this.#context = context;
+    this.#outbox = outbox;
+    this.#addresses = addresses;
+  }
+
+  /** Whether this node has dialled a node outside, and has reason to believe that no node outside can dial it. */
+  get isBehindRouter(): boolean {
+    if (!this.#hasDialledOutside || this.#wasDialledFromOutside) return false;
+    return this.#hasPrivateAddress || this.#lackingMs >= limits.unansweredJoinsMs;
+  }
+
+  get #hasPrivateAddress(): boolean {
+    const { advertise } = this.#context;
+    return advertise !== null && !isPublicAddress(advertise);
+  }
+
+  /** Whether the address is public, and is not in the IPv4 address or IPv6 /64 of this node. */
+  isOutside(address: Address): boolean {
+    const { advertise } = this.#context;
+    return isPublicAddress(address) && (advertise === null || networkOf(address) !== networkOf(advertise));
+  }
+
+  /** Whether a join with this address must not be passed to a peer outside. */
+  staysInside(address: Address): boolean {
+    return !isPublicAddress(address) || (this.isBehindRouter && !this.isOutside(address));
+  }
+
+  /** Returns the connected seeds outside. Only these seeds can find the neighbours of this node. */
+  seeds(): PeerConnection[] {
+    return this.#outsidePeers().filter(({ address }) => this.#addresses.isDiscovered(address));
+  }
+
+  get isConnected(): boolean {
+    return this.#outsidePeers().length > 0;
+  }
+
+  /** The number of ways out that this node should dial now. Handshakes and pending dials count as ways out. */
+  get missingCount(): number {
+    if (!this.isBehindRouter || !this.#needsWaysOut) return 0;
+    const addresses = [...this.#context.peers.all()].map(({ address }) => address).concat(this.#addresses.dialling);
+    return limits.waysOut - addresses.filter((address) => this.isOutside(address)).length;
+  }
+
+  /** A node behind a router dials no more known addresses outside than it needs, however many connections it lacks. */
+  mayDial(address: Address): boolean {
+    return !this.isBehindRouter || !this.isOutside(address) || this.missingCount > 0;
+  }
+
+  /** Whether this node would keep a connection to the node that asks by a join. A further seed would be closed again. */
+  answersJoin(address: Address): boolean {
+    if (!this.isBehindRouter || !this.isOutside(address)) return true;
+    return this.#addresses.isDiscovered(address) ? this.missingCount > 0 : this.#needsWaysOut;
+  }
+
+  /** Returns the seeds that this node does not need. The order is a rendezvous hash, so the seeds get equal shares. */
+  surplusSeeds(): PeerConnection[] {
+    if (!this.isBehindRouter) return [];
+    const scoreOf = ({ id }: PeerConnection): number => mix(hashText(`${this.#context.config.self}${id}`));
+    return this.seeds()
+      .filter(({ direction }) => direction === 'dialled')
+      .sort((a, b) => scoreOf(a) - scoreOf(b))
+      .slice(limits.waysOut);
+  }
+
+  /** Must be called before the peer is added to the remembered peers. */
+  onPeerUp(peer: PeerConnection): void {
+    if (this.isOutside(peer.address)) {
+      if (peer.direction === 'dialled') this.#dialledOutside.set(peer.id ?? '', true);
+      else if (!this.#mayUseFormerMapping(peer)) this.#wasDialledFromOutside = true;
+    }
+    this.#reviewSoon();
+  }
+
+  /** A router admits packets from an address that this node has recently dialled, also before a restart. */
+  #mayUseFormerMapping({ id, address }: PeerConnection): boolean {
+    const isRemembered = this.#addresses.remembered.all().some((peer) => peer.address === address);
+    return this.#dialledOutside.has(id ?? '') || (isRemembered && this.#addresses.isDiscovered(address));
+  }
+
+  get #hasDialledOutside(): boolean {
+    return this.#dialledOutside.size > 0;
+  }
+
+  onPeerDown(peer: PeerConnection): void {
+    this.#announced.delete(peer);
+    this.#servedNeighbours.delete(peer);
+  }
+
+  onNeighbourRole(peer: PeerConnection, role: 'served' | 'stranded'): void {
+    if (role === 'served' && !this.isOutside(peer.address)) this.#servedNeighbours.add(peer);
+    else this.#servedNeighbours.delete(peer);
+    this.#reviewSoon();
+  }
+
+  onAddressChanged(): void {
+    this.#wasDialledFromOutside = false;
+    this.#lackingMs = 0;
+  }
+
+  onLanIdentified(lanId: Uint8Array | null): void {
+    this.#lanId = lanId?.slice(0, limits.maxLanIdBytes) ?? new Uint8Array(0);
+    this.#reviewSoon();
+  }
+
+  /** Sends each peer the role of this node, if that role has changed. Runs with each check of the overlay. */
+  review(lacksConnections: boolean): void {
+    const { nowMs, peers } = this.#context;
+    if (this.isConnected && !this.isBehindRouter)
+      this.#lackingMs = lacksConnections ? this.#lackingMs + nowMs - this.#reviewedAtMs : 0;
+    this.#reviewedAtMs = nowMs;
+    if (!this.#hasDialledOutside) return;
+    for (const peer of peers.connected()) {
+      const role = this.#roleFor(peer);
+      if (role !== null) this.#announce(peer, role);
+    }
+  }
+
+  /** Returns null if the peer need not know anything. */
+  #roleFor(peer: PeerConnection): BranchRole | null {
+    const isOutside = this.isOutside(peer.address);
+    if (this.isBehindRouter && isOutside) return this.#needsWaysOut ? 'dependent' : 'spare';
+    if (this.isBehindRouter) return this.#needsWaysOut && !this.isConnected ? 'stranded' : 'served';
+    // A node that has turned out to be reachable takes back its role. Its private address still needs an introduction.
+    if (!isOutside) return this.#announced.has(peer) ? 'stranded' : null;
+    return this.#announced.has(peer) || (this.#hasPrivateAddress && peer.direction === 'dialled') ? 'reachable' : null;
+  }
+
+  #announce(peer: PeerConnection, role: BranchRole): void {
+    const { capabilities, advertise, nowMs } = this.#context;
+    const isOutside = this.isOutside(peer.address);
+    peer.isWayOut = isOutside && this.isBehindRouter;
+    const address = isOutside ? (advertise ?? '') : '';
+    const lanId = isOutside ? this.#lanId : new Uint8Array(0);
+    const content = `${role} ${address} ${toHex(lanId)}`;
+    const last = this.#announced.get(peer);
+    if (last?.content === content && !(role === 'dependent' && this.#isRepeatDue(peer, last.atMs))) return;
+    if (capabilities.peerHas(peer, protocolCapabilities.skipsUnknown)) {
+      this.#announced.set(peer, { content, atMs: nowMs });
+      this.#outbox.send(peer, { type: 'branch', role, address, lanId });
+    } else if (nowMs - peer.openedAtMs < limits.handshakeDeadlineMs) {
+      // The record with the capabilities of a new peer is still on its way.
+      this.#reviewSoon();
+    }
+  }
+
+  /** Each message earns an introduction to a neighbour with a smaller id, which may relieve this node of its ways out. */
+  #isRepeatDue({ openedAtMs }: PeerConnection, sentAtMs: number): boolean {
+    const waitMs = Math.min(limits.maxRoleRepeatMs, Math.max(limits.overlayIntervalMs, sentAtMs - openedAtMs));
+    return this.#servedNeighbours.size >= limits.hostsWithWaysOut && this.#context.nowMs - sentAtMs >= waitMs;
+  }
+
+  /** A crowded seed closes a connection after two seconds, and an idle node would review its role much later. */
+  #reviewSoon(): void {
+    const { timers, nowMs } = this.#context;
+    if (this.isBehindRouter || (this.#hasDialledOutside && this.#hasPrivateAddress))
+      timers.setNoLaterThan('overlay', nowMs + limits.overlayIntervalMs / 4);
+  }
+
+  /** The order of the ids keeps neighbours from relying on each other. */
+  get #needsWaysOut(): boolean {
+    const { self } = this.#context.config;
+    return [...this.#servedNeighbours].filter(({ id }) => id !== null && id < self).length < limits.hostsWithWaysOut;
+  }
+
+  #outsidePeers(): PeerConnection[] {
+    return this.#context.peers.connected().filter(({ address }) => this.isOutside(address));
+  }
+}
