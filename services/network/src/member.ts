@@ -31,6 +31,7 @@ import { RevocationFilter } from './certificates/revoked.js';
 import type { Clock } from './clock.js';
 import { AdvertisedAddress } from './discovery/advertised-address.js';
 import { type Discovery, openDiscovery, seedAddressesFile } from './discovery/discovery.js';
+import { lanIdAfter } from './discovery/lan-id.js';
 import { PeerAddresses, peerAddressesFile } from './discovery/peer-addresses.js';
 import { Driver, type DriverOptions } from './driver/driver.js';
 import { zlibCompression } from './driver/zlib-compression.js';
@@ -186,8 +187,15 @@ export class Member {
   #onEvent(event: EngineEvent, now: Now): void {
     this.#application.onEvent(event, now);
     this.memory.onEvent(event);
-    if (event.type === 'peer-up') void this.#advertised?.refresh();
+    if (event.type === 'peer-up') this.#onPeerUp(event);
     if (event.type === 'views-compared') this.#peerAddresses.update(this.engine.rememberedPeers());
+  }
+
+  #onPeerUp(event: Extract<EngineEvent, { type: 'peer-up' }>): void {
+    const { advertise, cluster } = this.#resources.settings;
+    void this.#advertised?.refresh();
+    const input = lanIdAfter(event, this.#advertised?.current ?? advertise, clusterTagOf(cluster));
+    if (input !== null) this.driver.feed(input);
   }
 
   #followOwnAddress(seeds: readonly Seed[]): AdvertisedAddress {

@@ -29,6 +29,11 @@ export class AdvertisedAddress {
     this.#options = options;
   }
 
+  /** Null until the first look-up has found a route. */
+  get current(): Address | null {
+    return this.#address;
+  }
+
   /** Calls that arrive during a look-up share one further look-up. Without any route, the last address stays. */
   refresh(): Promise<void> {
     if (this.#isWaiting) return this.#lookUp;
