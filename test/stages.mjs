@@ -251,6 +251,7 @@ export const stages = [
           'test/fleet/search/seeds.long.test.ts',
           'test/fleet/search/presentations.long.test.ts',
           'test/protocol/simulation/constant-cost.test.ts',
+          'test/protocol/simulation/routers.long.test.ts',
           'test/fleet/many-workloads.long.test.ts',
           'test/fleet/exceptions.long.test.ts',
           'test/fleet/returns.long.test.ts',

@@ -1,6 +1,7 @@
 /** A machine of the simulated network with its disk, its clocks and, while it runs, its process. */
 import type { Address, ConnectionId, Engine, EngineConfig, Input, RememberedPeer } from '@starling/gossip';
 import type { Attack } from './attacks.js';
+import type { Branch } from './routers.js';
 import type { ToyKey } from './toy-crypto.js';
 
 /** Wall time when virtual time begins, milliseconds since 1970. */
@@ -28,6 +29,10 @@ export interface SimulatedLink {
 export class SimulatedNode {
   readonly index: number;
   address: Address;
+  /** The private network of this machine. Null if no router stands before the machine. */
+  branch: Branch | null = null;
+  /** The source address of the packets that leave the branch. */
+  outsideAddress: Address | null = null;
   /** A sampling node publishes samples; a silent one only relays. */
   readonly role: 'sampling' | 'silent';
   disk: Disk;

@@ -8,6 +8,7 @@ import {
   maxDatagramBytes,
   retransmissionMs,
 } from './link-faults.js';
+import { countUplinkBytes, sourceAddressOf } from './routers.js';
 import type { SimulatedLink, SimulatedNode } from './simulated-node.js';
 import { cluster } from './toy-crypto.js';
 import type { World } from './world.js';
@@ -44,7 +45,7 @@ export class SimulatedTransport {
 
   dial(node: SimulatedNode, address: Address): void {
     const { nowMs } = this.#world;
-    const target = this.#world.byAddress.get(address);
+    const target = node.branch?.hosts.get(address) ?? this.#world.byAddress.get(address);
     const { life } = node;
     node.dialling += 1;
     const fail = () => {
@@ -103,7 +104,7 @@ export class SimulatedTransport {
       type: 'connection-opened',
       connection: link.ids[1],
       direction: 'accepted',
-      address: dialler.address,
+      address: sourceAddressOf(dialler, acceptor),
       localFingerprint: acceptor.key.leaf,
       peer: certificateOf(dialler),
       maxDatagramBytes,
@@ -117,6 +118,7 @@ export class SimulatedTransport {
     if (link === undefined) return;
     const end = link.ends[0] === node ? 1 : 0;
     if (this.drops?.(node, link.ends[end], bytes) === true) return;
+    countUplinkBytes(link, bytes.length);
     let leavesAtMs = nowMs;
     if (node.bytesPerSecond !== Number.POSITIVE_INFINITY) {
       if (channel === 'datagram' && node.uplinkFreeAtMs > nowMs + maxUplinkWaitMs) return;

@@ -88,6 +88,7 @@ export class World {
     for (const watcher of this.#watchers) watcher.onLifecycle?.(node, 'started');
     this.give(node, { type: 'started' });
     this.give(node, { type: 'peers-restored', peers: node.disk.rememberedPeers ?? [] });
+    if (node.branch !== null) this.give(node, { type: 'lan-identified', lanId: node.branch.lanId });
     const { life } = node;
     if (node.role === 'sampling')
       this.schedule(this.nowMs + this.random() * this.options.sampleIntervalMs, () => this.#sample(node, life), node);
@@ -253,6 +254,7 @@ export class World {
   #execute(node: SimulatedNode, output: Output): void {
     switch (output.type) {
       case 'dial':
+        for (const watcher of this.#watchers) watcher.onDial?.(node, output.address);
         return this.transport.dial(node, output.address);
       case 'close':
         return this.transport.close(node, output.connection, output.reason);

@@ -1,7 +1,9 @@
 /** A member tries to learn the addresses of all others (PROTOCOL 6.15). */
 import { type Address, limits } from '@starling/gossip';
-import { addressOfJoin, buildJoin } from '../message-builders.js';
+import { BranchNetwork } from '../branch-network.js';
+import { addressOfJoin, buildBranch, buildJoin } from '../message-builders.js';
 import type { Plan } from '../plan.js';
+import { isPrivate } from '../routers.js';
 import type { Run } from '../run.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import { formFromSeeds, startAndSample } from './joining.js';
@@ -13,13 +15,28 @@ const portCount = 64;
 /** The collector gives up when it has asked for every member, and has learned nothing for this time. */
 const patienceMs = 600_000;
 
-function collect(run: Run, hasZones: boolean): void {
+type Layout = 'flat' | 'zones' | 'routers';
+
+/** Starts the honest members, and returns the collector, which does not run yet. */
+function form(run: Run, layout: Layout): SimulatedNode {
+  const honestCount = run.options.nodes - 1;
+  if (layout !== 'routers') {
+    formFromSeeds(run, honestCount, layout === 'zones');
+    run.advance(settlingSeconds);
+    return run.world.add();
+  }
+  const network = new BranchNetwork(run);
+  const { nodes } = run.world;
+  while (nodes.length < honestCount) network.addBranch({ hosts: Math.min(3, honestCount - nodes.length) });
+  network.start(2 * settlingSeconds);
+  return network.addPublic();
+}
+
+function collect(run: Run, layout: Layout): void {
   const { world, figures } = run;
   const { nodes, seconds } = run.options;
-  formFromSeeds(run, nodes - 1, hasZones);
-  run.advance(settlingSeconds);
-  const members = [...world.nodes];
-  const collector = world.add();
+  const collector = form(run, layout);
+  const members = world.nodes.filter((node) => node !== collector);
   // The collector keeps every connection, to have as many peers to ask as it can.
   collector.connections = { type: 'ratio', ratio: 1 };
   const ownAddresses = Array.from({ length: portCount }, (_, i) => collector.address.replace(/\d+$/, `${10_000 + i}`));
@@ -41,7 +58,7 @@ function collect(run: Run, hasZones: boolean): void {
       learn(input.address);
     },
   });
-  startAndSample(run, collector, hasZones);
+  startAndSample(run, collector, layout === 'zones');
   run.measure();
 
   const startMs = world.nowMs;
@@ -57,7 +74,9 @@ function collect(run: Run, hasZones: boolean): void {
       // A node of an earlier release would ban the sender of a join that names a member.
       const isWalk = asks % 5 === 0 || (world.options.otherCore?.share ?? 0) > 0;
       const join = isWalk ? buildJoin(address, asks % 4) : buildJoin(address, 255, named.key.publicKey);
-      world.emit(collector, link, 'stream', join);
+      // With every seventh message, the collector poses as a host in the range of the branches.
+      const posesAsNeighbour = layout === 'routers' && asks % 7 === 0;
+      world.emit(collector, link, 'stream', posesAsNeighbour ? buildBranch(`192.168.1.254:${asks % 65_536}`) : join);
     }
   }
   figures['joins of the collector'] = asks;
@@ -66,6 +85,8 @@ function collect(run: Run, hasZones: boolean): void {
   figures['the last new address came after, s'] = (lastNewsMs - startMs) / 1_000;
   figures['the collector asked for, s'] = (world.nowMs - startMs) / 1_000;
   run.checkNoFalseDeaths();
+  if (layout === 'routers' && [...all].some(isPrivate))
+    run.invariants.fail('the collector has learned a private address');
   const allowed = nodes <= 100 ? 30 : 60;
   if (all.size > allowed) run.invariants.fail(`the collector has learned ${all.size} addresses`);
 }
@@ -78,12 +99,19 @@ export const collector: Plan = {
   metrics: 1,
   isIdle: true,
   nightly: { nodes: 100, seeds: 1 },
-  run: (run) => collect(run, false),
+  run: (run) => collect(run, 'flat'),
 };
 
 export const collectorInZones: Plan = {
   ...collector,
   name: 'collector-in-zones',
   about: 'as collector, with four zones',
-  run: (run) => collect(run, true),
+  run: (run) => collect(run, 'zones'),
+};
+
+export const collectorWithRouters: Plan = {
+  ...collector,
+  name: 'collector-routers',
+  about: 'as collector, with two seeds and branches of three hosts; the collector may learn no private address',
+  run: (run) => collect(run, 'routers'),
 };

@@ -1,3 +1,4 @@
+import { BranchNetwork, peersOf } from '../branch-network.js';
 import type { Plan } from '../plan.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import { isHonest } from '../views.js';
@@ -35,6 +36,32 @@ export const eclipse: Plan = {
     run.figures['time with an honest peer, %'] = percent;
     if (percent < minHonestPercent)
       run.invariants.fail(`the node had an honest peer only ${percent.toFixed(0)} % of the time`);
+  },
+};
+
+export const eclipseWithRouters: Plan = {
+  ...eclipse,
+  name: 'eclipse-routers',
+  about: 'as eclipse, but the victim is a seed, and the honest nodes and the attackers are behind routers',
+  run(run) {
+    const { nodes, seconds } = run.options;
+    const network = new BranchNetwork(run);
+    while (run.world.nodes.length < nodes) network.addBranch({ hosts: 1 });
+    network.start(settlingSeconds);
+    const [victim, ...honest] = run.world.nodes as [SimulatedNode, ...SimulatedNode[]];
+    const attackers = Array.from({ length: attackerCount }, () => network.addBranch({ hosts: 1 })).flat();
+    run.makeMalicious(attackers, ['swallow']);
+    for (const attacker of attackers) run.world.start(attacker);
+    // Half of the attackers stay connected, so that the seed accepts them as dependent peers.
+    for (const attacker of attackers.slice(attackerCount / 2)) reconnect(run.world, attacker, victim);
+    const displaced = new Set<SimulatedNode>();
+    for (let second = settlingSeconds; second < seconds; second++) {
+      run.advance(1);
+      const peers = peersOf(victim);
+      for (const node of honest) if (!peers.includes(node)) displaced.add(node);
+    }
+    run.figures['honest nodes that lost their connection to the seed'] = displaced.size;
+    if (displaced.size > 0) run.invariants.fail(`the seed has lost ${displaced.size} honest peers`);
   },
 };
 

@@ -2,11 +2,12 @@
 import type { Plan } from '../plan.js';
 import { accusersPlan } from './accusers.js';
 import { atRest } from './at-rest.js';
+import { branches, branchesOfThree } from './branches.js';
 import { churnObserver } from './churn-observer.js';
-import { collector, collectorInZones } from './collector.js';
+import { collector, collectorInZones, collectorWithRouters } from './collector.js';
 import { cost } from './cost.js';
 import { detection } from './detection.js';
-import { eclipse } from './eclipse.js';
+import { eclipse, eclipseWithRouters } from './eclipse.js';
 import { halfCrashes } from './half-crashes.js';
 import { joining, joiningInZones } from './joining.js';
 import { lives } from './lives.js';
@@ -40,15 +41,19 @@ export const plans: readonly Plan[] = [
   watchedNodes,
   questions,
   zones,
+  branches,
+  branchesOfThree,
   newcomer,
   joining,
   joiningInZones,
   churnObserver,
   collector,
   collectorInZones,
+  collectorWithRouters,
   malicious,
   accusersPlan,
   eclipse,
+  eclipseWithRouters,
   swarm,
   lives,
 ];
