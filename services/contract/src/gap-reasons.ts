@@ -157,6 +157,11 @@ const table = {
     text: 'the answering node is cut off from every sender',
     remedy: 'Ask a sender with `starling doctor --from NAME`. If no sender runs, start one.',
   },
+  'crowded-seed': {
+    class: 'obstacle',
+    text: 'too many hosts behind routers depend on one node',
+    remedy: 'Invite another machine with a public address, and add it with `starling seeds` (docs/operate/routers.md).',
+  },
   'open-web-ui': {
     class: 'obstacle',
     text: 'every pod can use the web UI without a token',

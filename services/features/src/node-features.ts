@@ -176,7 +176,7 @@ export const nodeFeatures = listFeatures(features, async (start, node, evaluator
   await start.requests({ policy, handOver, provideSuccesses, lastFindings, isWatched, probes, registry });
   await start.resources();
   await start.revocations({ noteLapse, nodesWithout, isRevoked, setRevoked: node.setRevoked });
-  await start.seeds({ noteLapse, nodesWithout, setSeeds: node.setSeeds });
+  await start.seeds({ noteLapse, nodesWithout, setSeeds: node.setSeeds, dependentPeers: node.dependentPeers });
   await start.silences({ policy, noteLapse, findings, problems, exceptions, nodesWithout, isRevoked });
   await start.traces({ nodesWithout });
   await start.trail();

@@ -23,12 +23,12 @@ const features = {
 };
 
 export const telemetryFeatures = listFeatures(features, async (start, node) => {
-  const { nodesWithout, isRevoked, setRevoked, setSeeds, retireSelf } = node;
+  const { nodesWithout, isRevoked, setRevoked, setSeeds, dependentPeers, retireSelf } = node;
   // A lapse would become a finding, which such a node does not have. The replica logs the lapse.
   const noteLapse = (): void => undefined;
   await start.ephemeral({ retireSelf });
   await start.revocations({ noteLapse, nodesWithout, isRevoked, setRevoked });
-  await start.seeds({ noteLapse, nodesWithout, setSeeds });
+  await start.seeds({ noteLapse, nodesWithout, setSeeds, dependentPeers });
   await start.traces({ nodesWithout });
   return {};
 });

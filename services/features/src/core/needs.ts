@@ -52,6 +52,8 @@ export interface NodeServices {
   readonly setRevoked: (revoked: RevokedIds) => void;
   /** Adds seeds to the seeds of the settings, and retires other seeds. Replaces the effect of an earlier call. */
   readonly setSeeds: (list: SeedList) => void;
+  /** Returns the number of hosts behind routers that need their connection to this node. */
+  readonly dependentPeers: () => number;
   /**
    * Dials a host once as a peer, at this node's own port. If a member runs there, the event `peer-up` follows. Obey the
    * setting `PROBES`.

@@ -172,6 +172,7 @@ function nodeServices(
     isRevoked: (id) => revoked.hasNode(id) || revoked.hasKey(id) || engine.isRevoked(id),
     setRevoked: (ids) => revoked.replace(ids),
     setSeeds,
+    dependentPeers: () => engine.statistics().dependentPeers,
     dial: (host) => driver.feed({ type: 'dial-wanted', address: formatHostPort({ host, port: settings.listen.port }) }),
     lookForCause: (subjects) => running.forEach((feature) => feature.lookForCause?.(subjects)),
     probes: base.probes,

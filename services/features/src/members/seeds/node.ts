@@ -5,6 +5,8 @@
  * The list spreads to all nodes, and each node stores it. A node accepts the list only if the signing key is in its
  * `STARLING_OPERATOR_KEYS`. The node then uses the new seeds, and every seed of its settings that is not retired. So the
  * pods of a network that also has hosts keep their Kubernetes Service as a seed.
+ *
+ * A node on which too many hosts behind routers depend advises a further seed (crowding.ts).
  */
 import { ProblemError, type SeedsResponse } from '@starling/contract';
 import { seedListIn } from '@starling/gossip/format';
@@ -14,8 +16,11 @@ import type { Needs } from '../../core/needs.js';
 import type { ReplicatedEntry } from '../../core/replicated/entries.js';
 import { replicateOperatorEntry } from '../../core/replicated/operator-entry.js';
 import { seedsKind } from '../../core/seed-list.js';
+import { noteCrowding } from './crowding.js';
 
-export const seedsFeature: Feature<typeof operatorKeySettings, Needs<'noteLapse' | 'nodesWithout' | 'setSeeds'>> = {
+type OwnNeeds = Needs<'noteLapse' | 'nodesWithout' | 'setSeeds' | 'dependentPeers'>;
+
+export const seedsFeature: Feature<typeof operatorKeySettings, OwnNeeds> = {
   settings: operatorKeySettings,
   async start(context) {
     const { self, log } = context;
@@ -35,6 +40,9 @@ export const seedsFeature: Feature<typeof operatorKeySettings, Needs<'noteLapse'
       seeds: [...(seedListIn(replica.entries())?.seeds ?? [])],
     });
     return {
+      onReadings: (_, isComplete) => {
+        if (isComplete) noteCrowding(context);
+      },
       handlers: {
         getSeeds: describe,
         replaceSeeds: async ({ query }) => {
