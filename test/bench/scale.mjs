@@ -5,21 +5,35 @@ import { pathsToRead } from './scale/reads.mjs';
 
 const maxStallMs = 250;
 
-export function measure(options) {
+/** The last release runs under today's script, because its own script ends with an exception in 0.8.0. */
+export const statesOwnBaseline = true;
+
+export async function measure({ releasedProgram, ...options }) {
+  const figures = await measureProgram(options);
+  if (releasedProgram === undefined) return figures;
+  const baselines = await measureProgram({ ...options, program: releasedProgram }, { mayLackRoutes: true });
+  return figures.map((figure) => ({ ...figure, baseline: baselines.find(({ name }) => name === figure.name)?.value }));
+}
+
+function measureProgram(options, { mayLackRoutes = false } = {}) {
   return inPlayedNetwork(options, async ({ machines, startNode, askFeeder }) => {
     const node = startNode();
     await waitForJoin(node, machines);
     await askFeeder('relay');
     const cause = await waitForIncident(node, (await askFeeder('incident')).victims);
-    return [...(await measureReads(node, machines, await pathsToRead(node, cause))), peakMemory(node, machines)];
+    const reads = await measureReads(node, machines, await pathsToRead(node, cause), mayLackRoutes);
+    return [...reads, peakMemory(node, machines)];
   });
 }
 
-async function measureReads(node, machines, paths) {
+async function measureReads(node, machines, paths, mayLackRoutes) {
   const figures = [];
   for (const path of paths) {
-    const { body, figure } = await timeRead(node, path);
-    figures.push(figure);
+    const { body, stallMs, cpuMs } = await node.timeRead(path);
+    if (body === null && mayLackRoutes) continue;
+    if (body === null) throw new Error(`the node did not answer ${path}`);
+    const from = `${megabytes(body.length)} in ${cpuMs} ms of CPU, ${node.usage().peakMiB.toFixed(0)} MiB`;
+    figures.push({ name: `longest stall from ${path}`, value: stallMs, unit: 'ms', atMost: maxStallMs, from });
     if (path !== '/metrics/network') continue;
     const listed = body.toString().match(/^system_memory_utilization_ratio\{/gm)?.length ?? 0;
     const name = `machines against those with values in ${path}`;
@@ -36,16 +50,6 @@ function waitForIncident(node, victims) {
     const affected = findings.filter(({ cause, role }) => cause === 'unit-failed' && role === 'affected');
     return affected.length >= victims ? findings.find(({ cause }) => cause === 'port-closed') : null;
   });
-}
-
-async function timeRead(node, path) {
-  const { body, stallMs, cpuMs } = await node.timeRead(path);
-  if (body === null) throw new Error(`the node did not answer ${path}`);
-  const from = `${megabytes(body.length)} in ${cpuMs} ms of CPU, ${node.usage().peakMiB.toFixed(0)} MiB`;
-  return {
-    body,
-    figure: { name: `longest stall from ${path}`, value: stallMs, unit: 'ms', atMost: maxStallMs, from },
-  };
 }
 
 /** The recent samples reach their limit only after 15 minutes, so it is added. Their references take an eighth more. */

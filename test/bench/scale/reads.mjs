@@ -8,8 +8,10 @@ export async function pathsToRead(node, cause) {
   const { checks } = JSON.parse(await node.get('/v1/checks'));
   const ids = { nodes: cause.node, metrics: metric, checks: checks[0].name, incidents: cause.incident };
   const routes = Object.values(apiRoutes).filter((route) => route.method !== 'POST' && route !== apiRoutes.getSeries);
-  const pathOf = ({ path }) =>
-    path.replace(':id', encodeURIComponent(ids[path.split('/')[2]])).replace(':kind', 'consumers');
+  const pathOf = ({ path, required, example }) => {
+    const filled = path.replace(':id', encodeURIComponent(ids[path.split('/')[2]])).replace(':kind', 'consumers');
+    return required === undefined ? filled : `${filled}?${new URLSearchParams(example)}`;
+  };
   return [
     '/metrics',
     '/metrics/network',
