@@ -108,7 +108,7 @@ export default defineConfig({
       project('lives', ['test/hosts/lives/**/*.test.ts'], { ...compatibility, timeoutMs: 900_000, isolated: true }),
       project('compose', ['test/hosts/compose/**/*.test.ts'], { timeoutMs: 1_800_000, isolated: true, nodes: true }),
       project('recording', ['test/hosts/compose/write-recording.ts'], { timeoutMs: 1_800_000, nodes: true }),
-      project('bench', ['test/bench/smoke.test.ts'], { timeoutMs: 180_000, nodes: true }),
+      project('bench', ['test/bench/*.test.ts'], { timeoutMs: 600_000, nodes: true }),
       project('machine', ['test/processes/machine/**/*.test.ts'], { timeoutMs: 60_000 }),
       project('chart', ['test/documents/chart/**/*.test.ts'], { timeoutMs: 400_000 }),
       project('package', ['test/processes/package/**/*.test.ts'], { timeoutMs: 300_000 }),

@@ -270,6 +270,13 @@ export const stages = [
     })),
   },
   {
+    name: 'bench',
+    isInGate: false,
+    hangMinutes: 30,
+    tools: [...hostTools, 'chromium'],
+    steps: [{ files: ['test/bench/parts.long.test.ts'] }],
+  },
+  {
     name: 'packages',
     isInGate: false,
     hangMinutes: 60,

@@ -5,11 +5,13 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { skipPart } from './skip.mjs';
 
 /** The last release, and the bundle of `--program`, measure the same host at the same time. */
 export const statesOwnBaseline = true;
 
 export async function measure({ quick, minutes, program, releasedProgram }) {
+  if (process.getuid() !== 0) return skipPart('the control groups of the host need root');
   const otherPrograms = [releasedProgram, program].filter((bundle) => bundle !== undefined);
   const host = {
     size: quick ? 1 : 100,

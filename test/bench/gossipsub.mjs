@@ -6,18 +6,17 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { quantile, runFleet } from './fleet.mjs';
+import { skipPart } from './skip.mjs';
 
 const folder = fileURLToPath(new URL('gossipsub/', import.meta.url));
 const seconds = 15;
+const installTimeoutMs = 300_000;
 /** Between two records of a node: 960 to 12,000 deliveries per second. Too high a load lowers what arrives. */
 const intervalsMs = [250, 80, 35, 20];
 
 export async function measure({ quick }) {
-  const obstacle = install(quick ? 20_000 : 300_000);
-  if (obstacle !== null) {
-    process.stdout.write(`  skipped: ${obstacle}\n`);
-    return [];
-  }
+  const obstacle = install();
+  if (obstacle !== null) return skipPart(obstacle);
   const run = async (intervalMs, program) => {
     const fleet = await runFleet({ program, seconds, intervalMs, reports: 1, reportBytes: 130, isUrgent: true, quick });
     return {
@@ -58,14 +57,14 @@ export async function measure({ quick }) {
 }
 
 /** Returns why the packages are not there, or null. npm writes the file that is checked when it has installed everything. */
-function install(timeout) {
+function install() {
   if (existsSync(`${folder}node_modules/.package-lock.json`)) return null;
   const { status, error, stderr } = spawnSync('npm', ['ci', '--no-audit', '--no-fund', '--loglevel=error'], {
     cwd: folder,
     encoding: 'utf8',
-    timeout,
+    timeout: installTimeoutMs,
   });
   if (status === 0) return null;
-  if (error?.code === 'ETIMEDOUT') return `its packages were not installed within ${timeout / 1_000} s`;
+  if (error?.code === 'ETIMEDOUT') return `its packages were not installed within ${installTimeoutMs / 1_000} s`;
   return `its packages cannot be installed: ${error?.message ?? stderr.trim().split('\n')[0]}`;
 }

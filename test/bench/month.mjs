@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { root } from '../../services/cli/setup.mjs';
 import { canCountBytes, inNamespace } from './idle.mjs';
 import { roles } from './month/network.mjs';
+import { noNamespace, skipPart } from './skip.mjs';
 
 const quickTimes = { eventsMs: 1_000, settleMs: 1_000, restMs: 1_000 };
 
@@ -36,7 +37,7 @@ export function compareRoles(measured, reference, { name, field, unit, atMost })
 
 export async function measure({ quick, minutes, program }) {
   // The nodes send probes, so they run only in a network namespace.
-  if (!canCountBytes()) return [];
+  if (!canCountBytes()) return skipPart(noNamespace);
   // A node collects the charts of an incident until four minutes after its end, so a rest begins only then.
   const times = { eventsMs: 5 * minutes * 60_000, settleMs: 270_000, restMs: 120_000 };
   const { rests, counts, failures, messageCount } = await playStory({ story: 'month', quick, program, ...times });

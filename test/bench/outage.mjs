@@ -11,6 +11,7 @@ import { promisify } from 'node:util';
 import { root } from '../../services/cli/setup.mjs';
 import { canCountBytes } from './idle.mjs';
 import { cases } from './outage/cases.mjs';
+import { noNamespace, skipPart } from './skip.mjs';
 
 /** An entrance proves itself a minute after its first request, and its outage counts after 70 s. */
 const times = { settleMs: 150_000, restMs: 60_000, outageMs: 150_000 };
@@ -19,7 +20,7 @@ const prepareNamespace = 'ip link set lo up && ip address add 192.0.2.1/32 dev l
 
 export async function measure({ quick, profiles, program = join(root, 'services/node/dist/bundle.js') }) {
   // The nodes send probes, so they run only in a network namespace.
-  if (!canCountBytes()) return [];
+  if (!canCountBytes()) return skipPart(noNamespace);
   if (profiles !== undefined) mkdirSync(profiles, { recursive: true });
   const { settleMs, ...spans } = quick ? quickTimes : times;
   const options = { ...spans, restAtMs: Date.now() + settleMs, quick, profiles, program };

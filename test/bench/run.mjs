@@ -42,7 +42,8 @@ const worse = figures.filter(isRegression).length;
 process.stdout.write(`\n${figures.length} figures, ${over} over their limit\n`);
 if (hasBaseline) process.stdout.write(`${compared} compared with release ${lastRelease.version}, ${worse} worse\n`);
 if (json !== undefined) writeFileSync(json, `${JSON.stringify({ machine, figures }, null, 2)}\n`);
-process.exit(worse === 0 ? 0 : 1);
+// The figures of a quick run mean nothing, so they cannot fail the run.
+process.exit(worse === 0 || partOptions.quick ? 0 : 1);
 
 function options() {
   try {
