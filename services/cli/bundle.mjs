@@ -6,8 +6,9 @@
  * `dist/bundle.js` starts the service. The code is in the chunks `dist/bundle-*.js`, which `bundle-loader.cjs` loads on
  * first use. The chunks are CommonJS, because Node.js 20 cannot use V8's code cache for an ES module.
  *
- * The binary of the QUIC library stays outside, as the only dependency of the npm package. Its loader, `@matrixai/quic`, must
- * not be one: it names binaries for other platforms that cannot be installed, and `npm ci` then rejects the lock file.
+ * The binaries of the QUIC library stay outside, as the only dependencies of the npm package. Their loader, `@matrixai/quic`,
+ * must not be a dependency: it names versions of the binaries that were never published, so `npm ci` would reject a user's
+ * lock file. The `overrides` in package.json correct those versions only in a checkout.
  */
 import { copyFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -5,6 +5,7 @@ import { root } from '../setup.mjs';
 
 /** @typedef {{ type: string, name: string, version?: string, purl?: string, licenses?: object[] }} Component */
 
+const quicBinary = '@matrixai/quic-linux-x64';
 /** The workspaces whose bundles are in each target of the Dockerfile. */
 const workspacesByImage = { node: ['services/cli', 'services/node'], ui: ['services/cli', 'services/gateway', 'ui'] };
 
@@ -19,7 +20,7 @@ export function describeImage(image) {
   const components = [
     { type: 'container', name: baseName, version: baseTag, purl: `pkg:docker/${baseName}@${baseTag}` },
     ...workspacesByImage[image].flatMap(listBundledPackages),
-    ...(image === 'node' ? listQuicComponents(optionalDependencies) : []),
+    ...(image === 'node' ? listQuicComponents(optionalDependencies[quicBinary]) : []),
   ];
   return {
     bomFormat: 'CycloneDX',
@@ -46,13 +47,13 @@ function listBundledPackages(workspace) {
 /**
  * Lists the QUIC binary, which only the image for amd64 has, and the Rust crates of its lock file. Some of the crates
  * only build the binary. The crate boring-sys contains BoringSSL, which has no version of its own.
- * @param {Record<string, string>} binaries the version of each package with a binary
+ * @param {string} binaryVersion
  * @returns {Component[]}
  */
-function listQuicComponents(binaries) {
+function listQuicComponents(binaryVersion) {
   const crates = read('node_modules/@matrixai/quic/Cargo.lock').matchAll(/^name = "(.+)"\nversion = "(.+)"\nsource/gm);
   return [
-    ...Object.entries(binaries).map(([name, version]) => describeLibrary('npm', name, version)),
+    describeLibrary('npm', quicBinary, binaryVersion),
     ...[...crates].map(([, name = '', version = '']) => describeLibrary('cargo', name, version)),
     { type: 'library', name: 'BoringSSL', purl: 'pkg:github/google/boringssl' },
   ];

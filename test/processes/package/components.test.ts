@@ -35,6 +35,7 @@ it.runIf(existsSync(quicBinary))("the node's list has BoringSSL and each crate t
   expect(crates).toContainEqual(expect.stringContaining('/quiche@'));
   expect(describeImage('node').components.map(({ purl }) => purl)).toEqual(expect.arrayContaining(crates));
   expect(listNames('node')).toContain('BoringSSL');
+  expect(listNames('node').filter((name) => name.startsWith('@matrixai/quic-'))).toEqual(['@matrixai/quic-linux-x64']);
   expect(listNames('ui')).not.toContain('quiche');
 });
 

@@ -18,7 +18,7 @@ export async function loadQuiche(): Promise<Quiche> {
   } catch (error) {
     const [cause = ''] = String((error as Error).message).split('\n');
     throw new Error(
-      `The QUIC library cannot be loaded on ${process.platform} ${process.arch}: its binary is for Linux on x86-64 with glibc 2.34 or newer (Debian 12, Ubuntu 22.04, RHEL 9; not Alpine, not ARM). Elsewhere, gossip needs STARLING_TRANSPORT=auto, which uses TCP. (${cause.slice(0, 200)})`,
+      `The QUIC library cannot be loaded on ${process.platform} ${process.arch}: its binaries are for macOS, and for Linux on x86-64 with glibc 2.34 or newer (Debian 12, Ubuntu 22.04, RHEL 9; not Alpine, not ARM). Without a binary that loads, gossip needs STARLING_TRANSPORT=auto, which uses TCP. (${cause.slice(0, 200)})`,
       { cause: error },
     );
   }
