@@ -12,6 +12,7 @@ import {
   type EngineEvent,
   kinds,
   type Now,
+  protocolCapabilities,
   type Random,
   type SeedList,
   type Address,
@@ -60,11 +61,16 @@ export interface MemberResources {
 /** What runs on top of the network: the monitor, or the topics of the library. */
 export interface Application
   extends
-    Pick<EngineConfig, 'understoodKinds' | 'kindRoles' | 'capabilities'>,
+    Pick<EngineConfig, 'understoodKinds' | 'kindRoles'>,
     Pick<DriverOptions, 'sample' | 'onEvent'>,
     Pick<NetworkMemoryOptions, 'nodes' | 'replacedOrRemoved' | 'longHistoryKinds'> {
   /** How the member appears to the others, until the application publishes another descriptor. */
   readonly descriptor: Pick<Descriptor, 'name' | 'version' | 'labels'>;
+  /**
+   * True if the application answers the event `question-received`. Otherwise the member gives an empty answer, so that the
+   * asker need not wait. Every member relays questions, since it may be the only path between two nodes.
+   */
+  readonly answersQuestions?: boolean;
   /** Returns addresses of members that the application knows beside the seeds. */
   readonly additionalAddresses?: () => readonly Address[];
 }
@@ -188,6 +194,8 @@ export class Member {
     this.#application.onEvent(event, now);
     this.memory.onEvent(event);
     if (event.type === 'peer-up') this.#onPeerUp(event);
+    if (event.type === 'question-received' && this.#application.answersQuestions !== true)
+      this.driver.feed({ type: 'answer-submitted', question: event.question, payload: new Uint8Array() });
     if (event.type === 'views-compared') this.#peerAddresses.update(this.engine.rememberedPeers());
   }
 
@@ -238,7 +246,7 @@ function createMemberEngine(
   application: Application,
 ): Engine {
   const { cluster, advertise, sampleIntervalMs, isIdleEnabled, connections } = settings;
-  const { understoodKinds = [], kindRoles = new Map(), capabilities = [] } = application;
+  const { understoodKinds = [], kindRoles = new Map() } = application;
   const descriptor = { ...application.descriptor, metrics: [], slowMetrics: [] };
   const error = descriptorError(descriptor);
   if (error !== null) throw new StartError(`STARLING_NAME or STARLING_LABELS cannot be published: ${error}`);
@@ -250,7 +258,7 @@ function createMemberEngine(
     descriptor,
     understoodKinds: [kinds.trust, ...understoodKinds],
     kindRoles,
-    capabilities,
+    capabilities: [protocolCapabilities.asks],
     advertise,
     sampleIntervalMs,
     isIdleEnabled,

@@ -299,5 +299,5 @@ export const findingList = {
   type: 'array',
   items: finding,
   description:
-    'What is wrong: critical findings first, then the oldest. Only a node that is too old to compute them omits the field',
+    'What is wrong: critical findings first, then the oldest. Only a node that is too old to compute them, or runs with telemetry only, omits the field',
 } as const;

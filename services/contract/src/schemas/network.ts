@@ -33,8 +33,13 @@ export const asOf = {
         description:
           'Since when the node has been fetching a large network after its start: its view is incomplete, and it judges no other node. Absent otherwise',
       },
+      isTelemetryOnly: {
+        type: 'boolean',
+        description:
+          'True if the node runs without the monitor: it has no findings, so it cannot tell that all is well. Absent otherwise',
+      },
     },
-    ['cutOffSince', 'waitingSince', 'noSeedSince', 'catchingUpSince'],
+    ['cutOffSince', 'waitingSince', 'noSeedSince', 'catchingUpSince', 'isTelemetryOnly'],
   ),
   description: 'The node whose view this is, and the time of the answer',
 } as const;

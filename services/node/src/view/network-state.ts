@@ -97,7 +97,7 @@ export class NetworkState implements NetworkReader {
   }
 
   asOf(): AsOf {
-    const { self, name, clock } = this.#table.options;
+    const { self, name, clock, isTelemetryOnly } = this.#table.options;
     const { cutOffSince, waitingSince, noSeedSince } = this.#updater.isolation;
     const { catchingUpSince } = this.#updater;
     return {
@@ -108,6 +108,7 @@ export class NetworkState implements NetworkReader {
       ...(waitingSince !== null && { waitingSince: new Date(waitingSince.wallMs).toISOString() }),
       ...(noSeedSince !== null && { noSeedSince: new Date(noSeedSince.wallMs).toISOString() }),
       ...(catchingUpSince !== null && { catchingUpSince: new Date(catchingUpSince.wallMs).toISOString() }),
+      ...(isTelemetryOnly === true && { isTelemetryOnly }),
     };
   }
 

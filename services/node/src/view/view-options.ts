@@ -7,6 +7,7 @@ export interface NetworkStateOptions {
   readonly self: NodeId;
   /** The name to show for this node until it has published its own name. */
   readonly name: string;
+  readonly isTelemetryOnly?: boolean;
   /** Unix time at which this node first started; by default the start of this process. */
   readonly firstStartedAtMs?: number | null;
   readonly clock: { now(): Now };

@@ -1,7 +1,7 @@
 /** Makes the monitor the application of a member of the network, and builds the view from the member's events. */
 import { recordKinds, type SeedList } from '@starling/features';
 import { longKinds } from '@starling/features/node';
-import { type EngineEvent, type Now, protocolCapabilities } from '@starling/gossip';
+import type { EngineEvent, Now } from '@starling/gossip';
 import { type Application, type CertificateSource, Member } from '@starling/network';
 import type { Kubernetes } from '../kubernetes/kubernetes.js';
 import { EventLog, logKeyUse } from '../metrics/event-log.js';
@@ -35,6 +35,7 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
   const view: NetworkState = new NetworkState({
     self: identity.nodeId,
     name: settings.name,
+    isTelemetryOnly: settings.isTelemetryOnly,
     firstStartedAtMs: identity.keyCreatedAtMs,
     clock,
     sampleIntervalMs: () => engine.sampleIntervalMs(),
@@ -79,7 +80,7 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
       understoodKinds: recordKinds.map(({ number }) => number),
       kindRoles: new Map(recordKinds.flatMap(({ number, role }) => (role === undefined ? [] : [[number, role]]))),
       longHistoryKinds: Object.values(longKinds).map(({ number }) => number),
-      capabilities: [protocolCapabilities.asks],
+      answersQuestions: !settings.isTelemetryOnly,
       nodes: () => view.remembered(random),
       replacedOrRemoved: () => view.replacedOrRemoved(),
       additionalAddresses: () => kubernetes?.addresses() ?? [],
