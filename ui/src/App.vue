@@ -3,6 +3,7 @@ import { computed, defineAsyncComponent, onErrorCaptured, ref, useTemplateRef, w
 import { groupByIncident } from '@starling/contract';
 import { useEventListener, useTitle } from '@vueuse/core';
 import HelpDialog from './components/HelpDialog.vue';
+import Notice from './components/Notice.vue';
 import Overview from './components/Overview.vue';
 import StateNotice from './components/StateNotice.vue';
 import Timeline from './components/Timeline.vue';
@@ -28,6 +29,12 @@ const hasFailed = ref(false);
 let isUsingKeys = false;
 
 const isOnSubpage = computed(() => (page.name ?? page.node ?? page.incident ?? page.service) !== null);
+
+const lacksMonitor = computed(
+  () =>
+    network.isTelemetryOnly.value &&
+    ((page.incident ?? page.service) !== null || page.name === 'metrics' || page.name === 'settings'),
+);
 
 /** People write the name of a node into the address, and the web UI writes its id. */
 const nodeId = computed(() => {
@@ -101,7 +108,10 @@ onErrorCaptured(() => {
     <TopBar ref="topBar" @leave="overview?.focusList()" @open="overview?.openFirstMatch()" />
     <main class="main">
       <StateNotice :has-failed="hasFailed" />
-      <template v-if="network.newest.value !== null && page.incident !== null">
+      <Notice v-if="lacksMonitor" title="This page needs a full node">
+        Only the monitor keeps incidents, services, stored metrics and the policy.
+      </Notice>
+      <template v-else-if="network.newest.value !== null && page.incident !== null">
         <IncidentList v-if="page.incident === 'all'" />
         <IncidentPage v-else :id="page.incident" :key="page.incident" />
       </template>

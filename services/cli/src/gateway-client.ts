@@ -217,6 +217,7 @@ function errorOf({ type, detail }: Problem): CommandError {
     return new UnknownRouteError(
       `${text} The node or the gateway may be too old for this command: ask another node with --from.`,
     );
+  if (type === problem('telemetry-only', '').type) return new CommandError(`${text} Ask a full node with --from.`);
   if (type === problem('unknown-metric', '').type) return new UnknownMetricError(text);
   const isUnreachable = type === problem('node-unreachable', '').type;
   return new CommandError(isUnreachable ? `${text} ${anyHostAdvice} To ask another node, use --from.` : text);

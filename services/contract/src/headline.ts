@@ -88,6 +88,11 @@ export function headlineOf(
   return notes.length === 0 ? presence : `${presence} Note: ${worstClauses(notes, 'note', formatTime).join('; ')}.`;
 }
 
+/** Says why the answer of a node with telemetry only proves no health. */
+export function describeTelemetryOnly(name: string): string {
+  return `${printable(name)} runs with telemetry only, so it looks for no faults and keeps no incidents. Ask a full node whether all is well.`;
+}
+
 /** Describes the first incident together with the incidents that are like it, and counts the others under the noun. */
 function worstClauses(incidents: readonly FindingGroup[], noun: string, formatTime: (iso: string) => string): string[] {
   const [worst] = incidents;

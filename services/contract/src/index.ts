@@ -20,7 +20,7 @@ export { groupBy } from './group-by.js';
 export * from './headers.js';
 export * from './host-names.js';
 export { mainMetrics } from './main-metrics.js';
-export { headlineOf, isExpected, startOf, titleOf, traitsOf } from './headline.js';
+export { describeTelemetryOnly, headlineOf, isExpected, startOf, titleOf, traitsOf } from './headline.js';
 export * from './incident-groups.js';
 export * from './incident-id.js';
 export * from './incident-rows.js';

@@ -16,6 +16,7 @@ export const problems = {
   'unknown-silence': { status: 404, title: 'Silence not found' },
   'unknown-expectation': { status: 404, title: 'Expectation not found' },
   'unknown-target': { status: 404, title: 'Target not found' },
+  'telemetry-only': { status: 404, title: 'Node runs with telemetry only' },
   'ambiguous-name': { status: 409, title: 'Several nodes match' },
   'not-failed': { status: 409, title: 'Node has not failed' },
   'silence-rejected': { status: 409, title: 'Silence not accepted' },

@@ -13,17 +13,19 @@ import Hint from './Hint.vue';
 const props = defineProps<{ workloadCount: number | null }>();
 const network = useNetwork();
 const page = usePage();
+const { isTelemetryOnly } = network;
 
 const sentence = computed(() => {
   const { value: view } = network.view;
   if (view === null) return '';
   if (network.isLoading.value && page.pastMs !== null) return `Loading ${formatTimeOfDay(page.pastMs)} ...`;
   const nodes = [...view.nodes.values()].map(({ node }) => node);
-  if (page.namespace !== null && isWell.value)
+  if (page.namespace !== null && isWell.value && !isTelemetryOnly.value)
     return props.workloadCount === 0
       ? `No workload is watched in the namespace ${page.namespace}.`
       : `No outage is known in the namespace ${page.namespace}.`;
-  if (nodes.length === 1 && nodes[0]?.state === 'alive' && network.chosenFindings.value.length === 0)
+  const isAlone = nodes.length === 1 && nodes[0]?.state === 'alive';
+  if (isAlone && network.chosenFindings.value.length === 0 && !isTelemetryOnly.value)
     return `No fault is known on ${network.fromName.value}.`;
   return headlineOf(nodes, network.chosenFindings.value, (iso) => formatSince(Date.parse(iso), network.shownMs.value));
 });
@@ -51,7 +53,7 @@ const age = sampledOn([network.nowMs, () => page.pastMs], () => {
     :class="{
       'panel padded': isShown,
       bare: !isShown && page.namespace === null,
-      outdated: network.isLoading.value || network.status.value.detail !== null,
+      outdated: isTelemetryOnly || network.isLoading.value || network.status.value.detail !== null,
     }"
   >
     <div role="status" :class="isShown ? 'sentence' : 'visually-hidden'">

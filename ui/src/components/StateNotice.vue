@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Tells the user about a problem with the connection or the page: in place of the network before there is any data, above it later. */
 import { computed } from 'vue';
-import { differenceTexts, disagreementText, fallbackText } from '@starling/contract';
+import { describeTelemetryOnly, differenceTexts, disagreementText, fallbackText } from '@starling/contract';
 import { alternatives } from '../domain/targets.js';
 import { formatSince, formatTimeOfDay } from '../domain/format.js';
 import { useNetwork } from '../stores/network.js';
@@ -66,6 +66,9 @@ const titles = {
     An error occurred on this page. Reload it. If that does not help, run <code>starling status</code> in a terminal.
   </p>
   <p v-if="fallback !== null" class="line stale" role="status" data-testid="fallback">{{ fallback }}</p>
+  <p v-if="network.isTelemetryOnly.value" class="line stale" role="status" data-testid="telemetry-only">
+    {{ describeTelemetryOnly(network.fromName.value) }}
+  </p>
   <details v-if="disagreement !== null" class="line stale" data-testid="disagreement">
     <summary>{{ disagreement.text }}</summary>
     <ul>

@@ -152,7 +152,10 @@ const valueText = computed(() =>
     <span v-for="atMs in ticks" :key="atMs" class="tick small secondary" :style="{ left: placeOf(atMs) }">{{
       formatSince(atMs, atMs)
     }}</span>
-    <p v-if="drawn.bars.length === 0 && isSpanKnown && !isThin" class="quiet small secondary">
+    <p
+      v-if="drawn.bars.length === 0 && isSpanKnown && !isThin && !network.isTelemetryOnly.value"
+      class="quiet small secondary"
+    >
       No problems in this period
     </p>
     <div

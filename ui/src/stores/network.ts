@@ -67,6 +67,8 @@ export interface Network extends ColourMetric {
   readonly fromName: ComputedRef<string>;
   /** True for a network of one machine, whose pages need not say where something is. */
   readonly isOneHost: ComputedRef<boolean>;
+  /** True if the shown node runs without the monitor. Such a node knows who reports, but not whether all is well. */
+  readonly isTelemetryOnly: ComputedRef<boolean>;
   /** The chosen target, by default the designated one. */
   readonly target: ComputedRef<string>;
   /** Why another node than the designated one is shown; null while that one is, or another was chosen. */
@@ -322,6 +324,7 @@ export function provideNetwork(): Network {
       }),
     ),
     fromName,
+    isTelemetryOnly: computed(() => newest.value?.asOf.isTelemetryOnly === true),
     isOneHost: computed(() => newest.value?.nodes.size === 1),
     target,
     fallback,

@@ -10,7 +10,8 @@ import { usePage } from './page.js';
 import type { Poll } from './poll.js';
 import { useQuestions } from './questions.js';
 
-export const tooOldText = 'The shown node runs a release before 0.7.0. Choose another node in the top bar.';
+export const tooOldText =
+  'The shown node runs with telemetry only, or a release before 0.7.0. Choose another node in the top bar.';
 
 export interface SeriesOptions {
   readonly questions: () => readonly SeriesQuestion[];

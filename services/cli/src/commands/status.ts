@@ -9,6 +9,7 @@ import {
   describeQuietReason,
   describeSilence,
   describeMixedVersions,
+  describeTelemetryOnly,
   type Disagreement,
   disagreementText,
   explainQuiet,
@@ -45,7 +46,7 @@ import { fetchFrom, isHostFolder, queryFlags } from '../gateway-client.js';
 import { formatTable } from '../table.js';
 import { findTeam, type Team, teamFlags } from '../team-filter.js';
 import { coloured, printResult, timeOf } from '../terminal.js';
-import { commandExitCodes, UsageError } from '../usage.js';
+import { CommandError, commandExitCodes, UsageError } from '../usage.js';
 import { printStatusOfOne } from '../status-of-one.js';
 
 /** Rows of the table without `--all`. */
@@ -58,7 +59,7 @@ export const status = defineCommand({
   group: 'Every day',
   summary: 'show whether the network is whole, and what needs attention',
   details:
-    'With a name, it shows one machine or service, who needs it and what it needs. The exit code is 3 if something needs attention; notes leave it at 0.',
+    'With a name, it shows one machine or service, who needs it and what it needs. The exit code is 3 if something needs attention, or if the node runs with telemetry only and cannot know; notes leave it at 0.',
   examples: ['status --url http://127.0.0.1:8080', 'status db-1', 'status --namespace shop'],
   arguments: { name: { help: 'the name of a machine, check, job or systemd unit' } },
   flags: {
@@ -79,6 +80,8 @@ export const status = defineCommand({
     const disagreement = await fetchDisagreement(api.url, answer);
     const findings = sortFindings(withOtherSides(own, answer, disagreement));
     if (name !== undefined) return printStatusOfOne({ api, name, all, json }, answer, findings);
+    const caveat = answer.asOf.isTelemetryOnly === true ? describeTelemetryOnly(answer.asOf.name) : null;
+    if (caveat !== null && team !== null) throw new CommandError(caveat);
     const shown = team === null ? findings : findingsOwnedBy(findings, team.isOwn);
     const hasOnlyNotes = shown.every(({ isQuiet }) => isQuiet === true);
     if (team !== null)
@@ -94,10 +97,10 @@ export const status = defineCommand({
     else {
       const peers = await api.ask('listPeers');
       const rows = all ? answer.nodes.length : maxRows;
-      const scope = hasOnlyNotes ? await fetchScope(api) : null;
+      const scope = caveat ?? (hasOnlyNotes ? await fetchScope(api) : null);
       process.stdout.write(`${formatStatus(answer, findings, rows, disagreement, scope)}${formatTcpPeers(peers)}`);
     }
-    return hasOnlyNotes ? commandExitCodes.done : commandExitCodes.unhealthy;
+    return hasOnlyNotes && caveat === null ? commandExitCodes.done : commandExitCodes.unhealthy;
   },
 });
 

@@ -2,7 +2,7 @@
 import https from 'node:https';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { catchingUpHeader, healthCheckHeader, paths, ProblemError, soleUriOf } from '@starling/contract';
+import { apiRoutes, catchingUpHeader, healthCheckHeader, paths, ProblemError, soleUriOf } from '@starling/contract';
 import { parseSpiffeId } from '@starling/gossip';
 import { checkLoopbackHost, createHttpApp } from '@starling/runtime/http';
 import type { NetworkReader } from '../network-reader.js';
@@ -147,12 +147,29 @@ export async function createApiServer(options: ApiOptions): Promise<ApiServer> {
 export function routeHandlers(options: ApiOptions): Audience['handlers'] {
   const { view, findings, clock } = options;
   return {
+    ...(view.asOf().isTelemetryOnly === true ? telemetryOnlyRefusals(view) : findingHandlers(options)),
     ...nodeHandlers(options),
     ...historyHandlers(view, findings, clock),
-    ...incidentHandlers(view, findings, clock),
-    ...summaryHandlers(view, findings, clock, options.handlers?.listChanges),
     ...options.handlers,
   };
+}
+
+function findingHandlers({ view, findings, clock, handlers }: ApiOptions): Audience['handlers'] {
+  return {
+    ...incidentHandlers(view, findings, clock),
+    ...summaryHandlers(view, findings, clock, handlers?.listChanges),
+  };
+}
+
+/** Returns a refusal for every route. The handlers that the node has replace their refusals. */
+function telemetryOnlyRefusals(view: NetworkReader): Audience['handlers'] {
+  const refuse = (): never => {
+    throw new ProblemError(
+      'telemetry-only',
+      `${view.asOf().name} runs with STARLING_TELEMETRY_ONLY=true, and this request needs the monitor of a full node.`,
+    );
+  };
+  return Object.fromEntries(Object.keys(apiRoutes).map((operationId) => [operationId, refuse]));
 }
 
 /**

@@ -105,8 +105,8 @@ export async function nodesAt(
     counts[state] += 1;
     for (const id of Object.keys(values)) ids.add(id);
   }
-  const { node, name } = view.asOf();
-  const asOf = { node, name, time: new Date(atMs).toISOString() };
+  const { node, name, isTelemetryOnly } = view.asOf();
+  const asOf = { node, name, time: new Date(atMs).toISOString(), ...(isTelemetryOnly && { isTelemetryOnly }) };
   return {
     asOf,
     counts,

@@ -1,4 +1,4 @@
-/** The incidents that this node has logged, together with the incidents in the signed histories of the nodes. */
+/** The present findings, and the incidents that this node has logged or that are in the signed histories of the nodes. */
 import {
   type IncidentResponse,
   type IncidentsResponse,
@@ -23,7 +23,7 @@ export function incidentHandlers(
   view: NetworkReader,
   findings: FindingsReader,
   clock: { now(): Now },
-): Pick<RouteHandlers, 'listIncidents' | 'listWholeIncidents' | 'getIncident'> {
+): Pick<RouteHandlers, 'listFindings' | 'listIncidents' | 'listWholeIncidents' | 'getIncident'> {
   const list = async ({ from = '31d', node, cause, open }: Query): Promise<IncidentsResponse> => {
     const fromMs = readQueryTime('from', from, { nowMs: clock.now().wallMs, maxAgeMs: Number.POSITIVE_INFINITY });
     const logged = findings.incidents();
@@ -40,6 +40,7 @@ export function incidentHandlers(
     return { asOf: view.asOf(), incidents: incidents.map((incident) => describeIncident(incident, wallMs)) };
   };
   return {
+    listFindings: () => ({ asOf: view.asOf(), findings: [...findings.recent()] }),
     listIncidents: ({ query }) => list(query),
     listWholeIncidents: async ({ query: { open, ...query } }) => {
       const { asOf, incidents } = await list(query);

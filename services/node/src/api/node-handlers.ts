@@ -43,7 +43,6 @@ export function nodeHandlers(
       node: view.self(),
       refused: view.refused(),
     }),
-    listFindings: () => ({ asOf: view.asOf(), findings: [...findings.recent()] }),
     listNodes: ({ query: { at } }) =>
       at === undefined ? presentNodes(view, findings) : nodesAt(view, findings.incidents(), at, clock.now().wallMs),
     getNode: ({ params }) => {
@@ -113,7 +112,8 @@ function presentNodes(view: NetworkReader, findings: FindingsReader): LazyBody<N
   return {
     asOf: view.asOf(),
     agreement: view.agreement(),
-    findings: findings.recent(),
+    // An empty list would say that all is well. Without the list, a client derives the absences from the nodes.
+    ...(view.asOf().isTelemetryOnly !== true && { findings: findings.recent() }),
     nodes: nodes(),
     counts: () => counts,
     metrics: () => ({ ...metricsBefore, ...view.metrics() }),

@@ -110,7 +110,7 @@ export class StreamMessages {
       peers: view.peers(),
       events: [...view.timeline()],
       refused: view.refused(),
-      findings: [...this.#findings.byKey.values()],
+      ...(view.asOf().isTelemetryOnly !== true && { findings: [...this.#findings.byKey.values()] }),
     };
     return this.#build(fields, view.ids(), () => true, isPlain);
   }

@@ -38,6 +38,8 @@ export interface ExpositionOptions {
   readonly lastKnown?: readonly Finding[];
   /** The value of `starling_findings_omitted`. */
   readonly omittedFindings?: number;
+  /** True for a node without findings. Its scrapes lack `starling_findings_omitted`, so the alerts use the nodes' states. */
+  readonly isTelemetryOnly?: boolean;
   /** The name that a node has in all other families. That in a finding changes when a second node takes the same name. */
   readonly nameOf?: (id: string) => string | undefined;
 }
@@ -122,7 +124,7 @@ const nodeLabels = ['node', 'id'] as const;
 const conditionFamilyName = 'starling_node_condition';
 const incidentFamilyName = 'starling_incident';
 const omittedSeries = 'starling_network_series_omitted';
-/** The alerts also take it as the sign that a target exports findings, so every scrape has it. */
+/** The alerts also take it as the sign that a target exports findings, so every scrape of a full node has it. */
 const omittedFindingsName = 'starling_findings_omitted';
 
 const stateLabels = states.map((state) => ({ state, labels: formatLabels({ state }) }));
@@ -242,12 +244,14 @@ function* expose(
     yield* family.lines(left);
     left = Math.max(0, left - family.size);
   }
-  yield header(
-    omittedFindingsName,
-    'gauge',
-    'Findings that would raise an alert, but that only /metrics/network has room for',
-  );
-  yield `${omittedFindingsName} ${omittedFindings}\n`;
+  if (options.isTelemetryOnly !== true) {
+    yield header(
+      omittedFindingsName,
+      'gauge',
+      'Findings that would raise an alert, but that only /metrics/network has room for',
+    );
+    yield `${omittedFindingsName} ${omittedFindings}\n`;
+  }
   yield header(omittedSeries, 'gauge', 'Series omitted from this scrape because it reached its limit');
   yield `${omittedSeries} ${Math.max(0, total - maxSeries)}\n`;
 }

@@ -155,6 +155,7 @@ export class MetricsEndpoint {
   #options(findings: readonly Finding[]): ExpositionOptions {
     return {
       findings,
+      isTelemetryOnly: this.#base.settings.isTelemetryOnly,
       nameOf: (id) => this.#view.node(id, noMetrics)?.name,
       reservedNames: new Set([deprecatedFamily, ...this.metrics.registry.getMetricsAsArray().map(({ name }) => name)]),
     };
