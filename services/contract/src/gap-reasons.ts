@@ -147,6 +147,17 @@ const table = {
     text: 'no access to the machines',
     remedy: 'Choose a wider `node.access` in the chart (docs/reference/kubernetes-access.md).',
   },
+  'telemetry-only': {
+    class: 'obstacle',
+    text: 'the node runs with telemetry only',
+    remedy:
+      "To get alerts about more than the machine's death, remove `STARLING_TELEMETRY_ONLY`, or `node.telemetryOnly` in the chart.",
+  },
+  'embedding-program': {
+    class: 'obstacle',
+    text: 'the member is a program that embeds the network, and measures nothing',
+    remedy: "If the program's machine has no node of its own, install Starling there (docs/start/hosts.md).",
+  },
   'no-receiver': {
     class: 'obstacle',
     text: 'no machine sends notifications',

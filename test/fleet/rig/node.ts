@@ -13,6 +13,7 @@ import type { ApiOptions } from '../../../services/node/src/api/api.js';
 import { jsonPieces } from '../../../services/node/src/api/json-body.js';
 import { clusterTagOf } from '../../../services/network/src/certificates/credential.js';
 import type { NodeCertificates } from '../../../services/node/src/certificates/certificates.js';
+import { type RunningProgram, startProgram } from '../../../services/network/src/library/program.js';
 import { type RunningNode, startNode } from '../../../services/node/src/compose.js';
 import { monitorMode } from '../../../services/node/src/monitor.js';
 import { readSettings } from '../../../services/node/src/settings.js';
@@ -62,6 +63,10 @@ export class NodeService extends Service {
   adapt: (base: NodeBase, process: VirtualProcess) => NodeBase = (base) => base;
   /** What does not answer the node's request for a new certificate. */
   renewalObstacle: 'cert-manager' | null = null;
+  /** If true, the next start runs a program that embeds the network, in place of a node. */
+  isProgram = false;
+  /** Undefined unless a program runs. */
+  program: RunningProgram | undefined;
   transport: FleetTransport | undefined;
   /** What the node would serve over HTTP. Undefined unless the node runs. */
   api: ApiOptions | undefined;
@@ -170,7 +175,9 @@ export class NodeService extends Service {
     process.after(201, () => {
       for (const [port, inode] of this.listeners) machine.files.link(`/proc/self/fd/${port}`, `socket:[${inode}]`);
       const base = this.adapt({ ...this.#createBase(process), exceptions }, process);
-      this.#running = machine.timeline.whileLoading(startNode(machine.fleet.spec.adapt?.(base, machine) ?? base));
+      this.#running = machine.timeline.whileLoading(
+        this.isProgram ? this.#startProgram(base) : startNode(machine.fleet.spec.adapt?.(base, machine) ?? base),
+      );
       this.#running.catch((error: unknown) => machine.fleet.errors.push(`${machine.name}: ${String(error)}`));
     });
   }
@@ -179,10 +186,21 @@ export class NodeService extends Service {
     this.#running = null;
     this.transport = undefined;
     this.api = undefined;
+    this.program = undefined;
     this.#retire = undefined;
     this.metricsPort = undefined;
     this.machine.files.watchers.clear();
     this.machine.network.onChanged();
+  }
+
+  async #startProgram(base: NodeBase): Promise<RunningProgram> {
+    const { platform, version, onFatalError } = base;
+    const certificates = await platform.openCertificates(base, () => undefined);
+    this.program = await startProgram(
+      { ...base, certificates, securedParts: (revoked) => platform.securedParts(base, certificates, revoked) },
+      { version, operatorKeys: [this.machine.fleet.operator.id], onError: onFatalError },
+    );
+    return this.program;
   }
 
   #createBase(process: VirtualProcess): NodeBase {

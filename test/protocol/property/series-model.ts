@@ -130,7 +130,7 @@ export class Shop {
 
   /** Asks all machines, except for the machine that is `silent`. */
   async chart(query: Record<string, string>, silent: string | null): Promise<SeriesResponse> {
-    const nodes = machineNames.map((name) => ({ id: name, name, state: 'alive' }) as NodeStatus);
+    const nodes = machineNames.map((name) => ({ id: name, name, state: 'alive', labels: {} }) as NodeStatus);
     const network = { asOf: () => ({ node: 'a', name: 'a', time: '' }), statuses: () => nodes, metrics: () => ({}) };
     const sources = { clock: this.clock, network, history: () => Promise.resolve([]) };
     const scheduler = { after: () => ({ cancel: () => undefined }) };

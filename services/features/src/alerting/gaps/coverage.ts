@@ -11,7 +11,7 @@ import {
   type RouteHandlers,
   type ScopeResponse,
 } from '@starling/contract';
-import type { NodeId } from '@starling/gossip/format';
+import { type NodeId, runsMonitor } from '@starling/gossip/format';
 import { blindSpotsKind, coreSubjects, unprobedSubject } from '../../core/blind-spots.js';
 import type { Needs } from '../../core/needs.js';
 import { currentViewOf, type FinderView } from '../../core/finder.js';
@@ -33,6 +33,7 @@ import {
   pageGaps,
   siteGaps,
   unmeasuredGaps,
+  unmonitoredGaps,
 } from './sources.js';
 
 /** What the given machines are expected to have. */
@@ -61,6 +62,8 @@ export class Coverage {
   readonly #sources: CoverageSources;
   readonly #view: FinderView;
   readonly #present: readonly NodeId[];
+  /** The present machines that run the monitor. Only the death of the other machines is noticed. */
+  readonly #monitored: readonly NodeId[];
   readonly #sites: ReturnType<typeof siteGaps>;
   readonly #clusters: ReturnType<typeof clusterGaps>;
   readonly #siteChecks: SiteChecks;
@@ -70,6 +73,7 @@ export class Coverage {
     this.#sources = sources;
     this.#view = currentViewOf(sources.network);
     this.#present = this.#view.nodes.filter(isPresent).map(({ id }) => id);
+    this.#monitored = this.#view.nodes.filter((node) => isPresent(node) && runsMonitor(node)).map(({ id }) => id);
     this.#sites = siteGaps(this.#view);
     this.#clusters = clusterGaps(this.#view);
     this.#siteChecks = new SiteChecks(sources.policy()?.checks ?? [], agreedEntrances(this.#view).shown);
@@ -83,7 +87,7 @@ export class Coverage {
       ...findingGaps(findings()),
       ...[...this.#sites.gaps, ...pageGaps(this.#view)].map((gap) => this.#siteChecks.applyTo(gap)),
       ...this.#gapsOfSources(only === undefined ? this.#expected : countExpected([only], this.#view.record)),
-      ...(only === undefined ? this.#present : [only]).flatMap((id) =>
+      ...(only === undefined ? this.#monitored : [only]).flatMap((id) =>
         unmeasuredGaps(id, Object.values(network.metrics([id]))),
       ),
     ];
@@ -98,7 +102,7 @@ export class Coverage {
       messages: this.#messages(this.#sources.findings()),
       gaps: gaps.slice(0, maxListedGaps),
       omitted: this.#sites.omitted + Math.max(0, gaps.length - maxListedGaps),
-      isStarting: this.#view.nodes.some((node) => this.#isStarting(node)),
+      isStarting: this.#view.nodes.some((node) => runsMonitor(node) && this.#isStarting(node)),
       uncheckedSites: this.#siteChecks.advice.filter(({ name }) => !gaps.some(({ check }) => check?.name === name)),
     };
   }
@@ -132,7 +136,7 @@ export class Coverage {
   }
 
   get #expected(): Expected {
-    return (this.#countedExpected ??= this.#sources.countExpected(this.#present, this.#view.record));
+    return (this.#countedExpected ??= this.#sources.countExpected(this.#monitored, this.#view.record));
   }
 
   get #checkCount(): number {
@@ -157,6 +161,7 @@ export class Coverage {
     return [
       ...nodesWithoutPorts.map((node) => gapOf('ports', node, 'not-expected')),
       ...nodesWithoutMounts.map((node) => gapOf('mounts', node, 'not-expected')),
+      ...unmonitoredGaps(this.#view),
       ...containerGaps(this.#view),
       ...this.#clusters.gaps,
       ...blindSpotGaps(this.#view),
@@ -206,10 +211,12 @@ export class Coverage {
     const { ports, mounts, resolvers, omitted } = this.#expected;
     const spots = blindSpotGaps(this.#view);
     const isSeenSomewhere = (wanted: string): boolean =>
-      spots.filter(({ subject }) => subject === wanted).length < Math.max(1, this.#present.length);
+      spots.filter(({ subject }) => subject === wanted).length < Math.max(1, this.#monitored.length);
     const engines = this.#present.filter((id) => this.#view.record(containerStatesKind, id)?.access === 'granted');
     return [
-      ...Object.values(coreSubjects).filter(isSeenSomewhere),
+      ...Object.values(coreSubjects)
+        .filter(isSeenSomewhere)
+        .map((subject) => this.#onMachines(subject, this.#monitored.length)),
       ...countedIfAny(ports, 'port'),
       ...countedIfAny(mounts, 'mount'),
       ...(omitted === 0 ? [] : [`${formatCount(omitted)} more ports or mounts`]),

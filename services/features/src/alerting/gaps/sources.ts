@@ -1,6 +1,6 @@
 /** Derives the gaps from what the nodes already publish. Each function reads one source. */
 import { type Finding, isExpected, type MetricInfo, type NodeStatus, quietReasons } from '@starling/contract';
-import type { NodeId } from '@starling/gossip/format';
+import { type NodeId, modeLabel, runsMonitor } from '@starling/gossip/format';
 import { blindSpotsKind, coreSubjects } from '../../core/blind-spots.js';
 import type { FinderView } from '../../core/finder.js';
 import { kindOf } from '../../core/finding-kinds.js';
@@ -92,6 +92,14 @@ export function pageGaps(view: FinderView): Gap[] {
     const nodes = entrance.isOfCluster ? [null] : [...entrance.probers.keys()];
     return nodes.map((node) => gapOf(entrance.name, node, 'no-known-page', { text }));
   });
+}
+
+export function unmonitoredGaps({ nodes }: FinderView): Gap[] {
+  return nodes
+    .filter((node) => isPresent(node) && !runsMonitor(node))
+    .map(({ id, labels }) =>
+      gapOf('disks and services', id, labels[modeLabel] === 'library' ? 'embedding-program' : 'telemetry-only'),
+    );
 }
 
 export function containerGaps({ nodes, record }: FinderView): Gap[] {

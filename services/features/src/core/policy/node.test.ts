@@ -39,7 +39,7 @@ async function start(path: string | null = null) {
   const statuses = new Map<string, PolicyStatus>();
   const labels = { current: {} };
   const work: unknown[] = [];
-  const nodes = ['self', 'old', 'other'].map((id) => ({ id, name: id, state: 'alive' }) as NodeStatus);
+  const nodes = ['self', 'old', 'other'].map((id) => ({ id, name: id, state: 'alive', labels: {} }) as NodeStatus);
   const network = {
     asOf: () => ({ node: 'self', name: 'self', time: '' }),
     statuses: () => nodes,

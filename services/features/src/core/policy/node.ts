@@ -14,7 +14,7 @@
  * The saved policy is in force when `start` returns the function `policy`, and so before any rule is evaluated.
  */
 import { type PolicyResponse, ProblemError } from '@starling/contract';
-import type { NodeId } from '@starling/gossip/format';
+import { type NodeId, runsMonitor } from '@starling/gossip/format';
 import { type EntryRejection, operatorKeySettings } from '@starling/network/replicated';
 import { readOneOf, readPath, readText, setting, type ValidSettingValues } from '@starling/runtime';
 import { hasCrossed } from './ancestry.js';
@@ -197,7 +197,7 @@ function describePolicy(
   const ownStatus = own.status();
   const entry = signedPolicyOf(replica);
   const tooOld = new Set(nodesWithout(policyKind.number));
-  const members = network.statuses().filter(({ state }) => state !== 'left');
+  const members = network.statuses().filter((node) => node.state !== 'left' && runsMonitor(node));
   const statusOf = (id: NodeId): PolicyStatus | undefined =>
     id === self.id ? ownStatus : network.record(policyStatusKind, id);
   const pending = members.flatMap(({ id, name, state }): PendingNode[] => {

@@ -2,6 +2,7 @@
 import type { SeedsResponse } from '@starling/contract';
 import type { EntryRejection, operatorKeySettings } from '@starling/network/replicated';
 import type { ValidSettingValues } from '@starling/runtime';
+import { runsMonitor } from '@starling/gossip/format';
 import type { FeatureContext } from '../feature.js';
 import type { Needs } from '../needs.js';
 import type { ReplicatedEntry, ReplicatedKind } from './entries.js';
@@ -45,7 +46,10 @@ export async function replicateOperatorEntry(
       return {
         asOf: network.asOf(),
         entries: Buffer.from(kind.encode(replica.entries())).toString('base64url'),
-        tooOld: network.statuses().flatMap(({ id, name }) => (tooOld.has(id) ? { id, name } : [])),
+        tooOld: network
+          .statuses()
+          .filter((node) => tooOld.has(node.id) && runsMonitor(node))
+          .map(({ id, name }) => ({ id, name })),
       };
     },
   };

@@ -3,7 +3,7 @@
  * of these machines share and that no other machine has.
  */
 import { type Finding, type NodeStatus, packagesOf, printable, startMsOf } from '@starling/contract';
-import type { NodeId } from '@starling/gossip/format';
+import { type NodeId, runsMonitor } from '@starling/gossip/format';
 import type { FinderView } from '../../core/finder.js';
 import { type PlacedChange, typeDefinitions } from './change-types.js';
 import { isFoundByScan, isPackageRun } from './journal.js';
@@ -42,7 +42,7 @@ export function findSharedFact(
   const startsMs = new Map(findings.map((finding) => [finding.node, startMsOf(finding)]));
   if (startsMs.size < minMachines.change) return null;
   const affected = view.nodes.filter(({ id }) => startsMs.has(id));
-  const others = view.nodes.filter(({ id, state }) => !startsMs.has(id) && state === 'alive');
+  const others = view.nodes.filter((node) => !startsMs.has(node.id) && node.state === 'alive' && runsMonitor(node));
   // Affected and healthy machines can be compared only if every machine has published its list of changes.
   const isKnown = ({ id }: NodeStatus): boolean => observedJournalOf(view, id) !== undefined;
   if (others.length === 0 || !affected.every(isKnown) || !others.every(isKnown)) return null;

@@ -10,6 +10,7 @@
  *
  * For example, if db-1 dies at night, a node that joins in the morning can still draw db-1's last hours.
  */
+import { runsMonitor } from '@starling/gossip/format';
 import { conditionsKind } from '../../core/rules/record.js';
 import type { Feature, NoSettings } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
@@ -36,7 +37,12 @@ export const historyFeature: Feature<NoSettings, Needs<'nodesWithout' | 'storage
       predecessor: () => network.predecessor(),
       version: self.version,
       nodeCount: () => network.nodeCount(),
-      oldNodes: () => nodesWithout(incrementKind.number),
+      oldNodes: () => {
+        const lacking = new Set(nodesWithout(incrementKind.number));
+        if (lacking.size === 0) return [];
+        // A program that embeds the network reads no history at all.
+        return network.statuses().flatMap((node) => (lacking.has(node.id) && runsMonitor(node) ? node.id : []));
+      },
     });
     network.onRecord(conditionsKind, (node, conditions) => {
       if (node === self.id) guard(() => history.onConditions(conditions));

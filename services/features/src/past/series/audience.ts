@@ -1,12 +1,12 @@
 /** Decides which machines a question goes to, and names the machines that cannot answer. */
 import { groupBy, type NodeStatus } from '@starling/contract';
-import { limits, type NodeId } from '@starling/gossip';
+import { limits, type NodeId, runsMonitor } from '@starling/gossip';
 import { findNode } from '../../core/find-node.js';
 
 export interface Audience {
   /** The running machines that can answer, sorted by id. This node is among them, unless the request leaves it out. */
   readonly asked: readonly NodeId[];
-  readonly unable: readonly { readonly id: NodeId; readonly reason: 'gone' | 'silent' | 'old-release' }[];
+  readonly unable: readonly { readonly id: NodeId; readonly reason: 'gone' | 'silent' | 'old-release' | 'no-store' }[];
   readonly notAsked: number;
   readonly nameOf: (id: NodeId) => string;
   /** Returns the Unix time since which a machine is gone, or infinity. */
@@ -45,12 +45,16 @@ export function audienceOf(
   earlierReleases: readonly NodeId[],
 ): Audience {
   const wanted = (names ?? '').split(',').flatMap((name) => name.trim() || []);
-  const nodes = wanted.length === 0 ? withoutReplaced(all) : [...new Set(wanted.map((name) => findNode(all, name)))];
+  // A member without the monitor keeps no series, so no chart lacks that member unless the request names it.
+  const monitoring = all.filter(runsMonitor);
+  const nodes =
+    wanted.length === 0 ? withoutReplaced(monitoring) : [...new Set(wanted.map((name) => findNode(all, name)))];
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const earlier = new Set(earlierReleases);
   const unable = nodes.flatMap((node): Audience['unable'] => {
     const { id, state } = node;
     if (!isPresent(node)) return [{ id, reason: 'gone' }];
+    if (!runsMonitor(node)) return [{ id, reason: 'no-store' }];
     if (earlier.has(id)) return [{ id, reason: 'old-release' }];
     // Waiting for a suspect machine would delay every chart while that machine dies.
     return state === 'suspect' && id !== self ? [{ id, reason: 'silent' }] : [];
@@ -65,7 +69,7 @@ export function audienceOf(
     nameOf: (id) => byId.get(id)?.name ?? id,
     goneSinceMs: (id) => goneSinceMs(byId.get(id) as NodeStatus),
     hasLeft: (id) => byId.get(id)?.state === 'left',
-    replaced: (wanted.length === 0 ? all.filter(({ id }) => !byId.has(id)) : []).map((node) => ({
+    replaced: (wanted.length === 0 ? monitoring.filter(({ id }) => !byId.has(id)) : []).map((node) => ({
       name: node.name,
       untilMs: goneSinceMs(node),
     })),

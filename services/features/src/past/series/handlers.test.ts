@@ -26,7 +26,7 @@ const scheduler = {
 async function network(machines: Record<string, (minute: number) => readonly SeriesReading[]>, hidesNames = false) {
   const clock = { now: () => ({ wallMs: nowMs, monotonicMs: 0 }) };
   const nodes = Object.keys(machines).map(
-    (name) => ({ id: name, name, state: name === 'gone' ? 'failed' : 'alive' }) as NodeStatus,
+    (name) => ({ id: name, name, state: name === 'gone' ? 'failed' : 'alive', labels: {} }) as NodeStatus,
   );
   const history = async (_range: unknown, { node }: { node: string }) =>
     node === 'gone' ? [{ node, name: node, metric: 'memory{service="db"}', means: [1_000], maxima: [1_000] }] : [];
