@@ -14,7 +14,7 @@ import type { MemberResources } from '../member.js';
 import { watchRetirementRequest } from '../members/retirement.js';
 import { loadCertificateCheck, securedParts } from '../secured-parts.js';
 import { StateFile } from '../storage/state-file.js';
-import { inviteCollection } from '../transport/native-memory.js';
+import { requestIncrementalCollection } from '../transport/native-memory.js';
 import type { Network, NetworkOptions } from './api.js';
 import { type FolderSettings, readHostFolder } from './host-folder.js';
 import { type RunningProgram, startProgram } from './program.js';
@@ -32,22 +32,17 @@ export async function startNetwork(options: NetworkOptions): Promise<Network> {
   const onError = isolated(options.onError);
   for (const warning of settings.warnings) onError(new Error(warning));
   const identity = await openOwnIdentity(settings, onError);
-  let network: Network | null = null;
-  const stopBecause = (error: Error): void => {
-    onError(error);
-    network?.stop().catch(onError);
-  };
+  const fatal = new AbortController();
   try {
-    const resources = await openResources(settings, identity, logTo(onError), (cause) =>
-      stopBecause(new Error(`The network has stopped: ${cause.message}`, { cause })),
-    );
+    const resources = await openResources(settings, identity, logTo(onError), (error) => fatal.abort(error));
     const program = await startProgram(resources, {
       version: readVersion(),
       operatorKeys: settings.operatorKeys,
       onError,
     });
-    network = withFolder(program, resources, stopBecause);
-    return network;
+    if (!fatal.signal.aborted) return toNetwork(program, resources, fatal.signal, onError);
+    await program.stop();
+    throw fatal.signal.reason as Error;
   } catch (error) {
     await identity.release();
     throw error;
@@ -84,7 +79,7 @@ async function openResources(
     certificates,
     securedParts: (revoked) =>
       securedParts(
-        { settings, identity, reclaimMemory: inviteCollection, listenSetting: 'the option listen' },
+        { settings, identity, reclaimMemory: requestIncrementalCollection, listenSetting: 'the option listen' },
         certificates,
         revoked,
       ),
@@ -97,17 +92,26 @@ async function openResources(
   };
 }
 
-/** Lets `starling leave` retire the member through its folder, and releases the folder at the stop. */
-function withFolder(program: RunningProgram, resources: MemberResources, stopBecause: ErrorListener): Network {
-  const { id, publish, subscribe, members } = program;
-  const stopProcess = (): void =>
-    stopBecause(new Error('The network has stopped, because "starling leave" has retired this member.'));
-  const endWatch = watchRetirementRequest({ ...resources, stopProcess }, program.retire);
+/** Stops the program after a fatal error or `starling leave`, and releases the folder at every stop. */
+function toNetwork(
+  program: RunningProgram,
+  resources: MemberResources,
+  fatal: AbortSignal,
+  onError: ErrorListener,
+): Network {
   let stopping: Promise<void> | null = null;
   const stop = (): Promise<void> => {
     endWatch();
     return (stopping ??= program.stop().finally(resources.identity.release));
   };
+  const stopBecause = (cause: Error): void => {
+    onError(new Error(`The network has stopped: ${cause.message}`, { cause }));
+    stop().catch(onError);
+  };
+  const stopProcess = (): void => stopBecause(new Error('"starling leave" has retired this member.'));
+  const endWatch = watchRetirementRequest({ ...resources, stopProcess }, program.retire);
+  fatal.addEventListener('abort', () => stopBecause(fatal.reason as Error));
+  const { id, publish, subscribe, members } = program;
   return { id, publish, subscribe, members, stop };
 }
 

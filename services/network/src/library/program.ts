@@ -1,4 +1,4 @@
-/** The application of a program that embeds the network: topics and members, on the resources that the caller passes. */
+/** Runs the topics and the list of members for a program. The caller passes the key, the files, the clock and the sockets. */
 import { setImmediate } from 'node:timers/promises';
 import { type EngineEvent, modeLabel, topicsKind } from '@starling/gossip';
 import { TaskGroup } from '@starling/runtime';
@@ -61,9 +61,12 @@ export async function startProgram(resources: MemberResources, options: ProgramO
   const stop = async (): Promise<void> => {
     subscriptions.clear();
     ownTopics.flush();
-    await member.stop();
-    scheduler.cancelAll();
-    await saveLists();
+    try {
+      await member.stop();
+    } finally {
+      scheduler.cancelAll();
+      await saveLists();
+    }
   };
   const requireRunning = (): void => {
     if (stopping !== null) throw new Error('The network has stopped.');

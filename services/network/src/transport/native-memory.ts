@@ -44,15 +44,15 @@ export const requestCollection = limitCollections(() => {
 
 /** V8 begins a major collection when the memory outside its heap has grown by 64 MiB. */
 const externalPressureBytes = 72 * 2 ** 20;
-const minInvitationPauseMs = 1_000;
+const minIncrementalPauseMs = 1_000;
 
 /**
  * Makes V8 begin an incremental major collection, in a process whose flags belong to another program. The buffer is never
  * written, so it takes no physical memory.
  */
-export const inviteCollection = limitCollections(
+export const requestIncrementalCollection = limitCollections(
   () => Buffer.allocUnsafeSlow(externalPressureBytes),
-  minInvitationPauseMs,
+  minIncrementalPauseMs,
 );
 
 /** Resident size of this process, bytes; 0 on a Linux without /proc, where it is unknown. */
