@@ -10,7 +10,7 @@ import { createRandom, systemClock, systemScheduler } from '../clock.js';
 import { type Identity, openIdentity } from '../identity/identity.js';
 import { IdentityError } from '../identity/identity-error.js';
 import type { NetworkLog } from '../log.js';
-import type { MemberResources } from '../member.js';
+import type { MemberResources } from '../local-member.js';
 import { watchRetirementRequest } from '../members/retirement.js';
 import { loadCertificateCheck, securedParts } from '../secured-parts.js';
 import { StateFile } from '../storage/state-file.js';

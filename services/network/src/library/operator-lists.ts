@@ -12,7 +12,7 @@ import {
   seedListIn,
 } from '@starling/gossip';
 import { openState, type Scheduler, type State } from '@starling/runtime';
-import type { Member, MemberResources } from '../member.js';
+import type { LocalMember, MemberResources } from '../local-member.js';
 import type { MemberList } from '../members/member-list.js';
 import { openReplica, type ReplicaHost } from '../replicated/replica.js';
 import { followRevocations } from '../replicated/revocations.js';
@@ -29,7 +29,7 @@ export interface OperatorListOptions extends Pick<
 > {
   readonly operatorKeys: readonly string[];
   readonly scheduler: Scheduler;
-  readonly member: Member;
+  readonly member: LocalMember;
   readonly members: MemberList;
 }
 
@@ -87,6 +87,6 @@ function replicaHostOf(
   };
 }
 
-function submit({ driver }: Member, kind: number, payload: Uint8Array, isUrgent: boolean): void {
+function submit({ driver }: LocalMember, kind: number, payload: Uint8Array, isUrgent: boolean): void {
   driver.feed({ type: 'records-submitted', records: [{ kind, payload, isUrgent }] });
 }

@@ -2,7 +2,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { type EngineEvent, modeLabel, topicsKind } from '@starling/gossip';
 import { TaskGroup } from '@starling/runtime';
-import { Member, type MemberResources } from '../member.js';
+import { LocalMember, type MemberResources } from '../local-member.js';
 import { MemberList } from '../members/member-list.js';
 import type { Network } from './api.js';
 import { followOperatorLists, operatorListKinds } from './operator-lists.js';
@@ -29,7 +29,7 @@ export async function startProgram(resources: MemberResources, options: ProgramO
   const scheduler = new TaskGroup(resources.scheduler, (error) => onError(error as Error));
   const members = new MemberList((id) => member.engine.bundlesOf(id));
   const subscriptions = new Subscriptions({ members, scheduler, onError });
-  const member: Member = new Member(resources, {
+  const member: LocalMember = new LocalMember(resources, {
     descriptor: { name: settings.name, version, labels: { ...settings.labels, [modeLabel]: 'library' } },
     understoodKinds: [topicsKind, ...operatorListKinds],
     // A sample without values is the heartbeat of this member.

@@ -2,7 +2,7 @@
 import { recordKinds, type SeedList } from '@starling/features';
 import { longKinds } from '@starling/features/node';
 import type { EngineEvent, Now } from '@starling/gossip';
-import { type Application, type CertificateSource, Member } from '@starling/network';
+import { type Application, type CertificateSource, LocalMember } from '@starling/network';
 import type { Kubernetes } from '../kubernetes/kubernetes.js';
 import { EventLog, logKeyUse } from '../metrics/event-log.js';
 import { IsolationLog } from '../metrics/isolation-log.js';
@@ -21,9 +21,9 @@ export interface GossipOptions {
   readonly onEvent: (event: EngineEvent, now: Now) => void;
 }
 
-export interface Gossip extends Pick<Member, 'engine' | 'driver' | 'memory' | 'revoked'> {
+export interface Gossip extends Pick<LocalMember, 'engine' | 'driver' | 'memory' | 'revoked'> {
   /** The member has not started yet. */
-  readonly member: Member;
+  readonly member: LocalMember;
   readonly view: NetworkState;
   readonly setSeeds: (list: SeedList) => void;
   readonly kubernetes: Kubernetes | null;
@@ -72,7 +72,7 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
     () => view.asOf().waitingSince ?? null,
     () => view.node(view.asOf().node)?.certificateExpiredAt !== undefined,
   );
-  const member: Member = new Member(
+  const member: LocalMember = new LocalMember(
     { ...base, certificates, securedParts: (revoked) => base.platform.securedParts(base, certificates, revoked) },
     {
       // The sampler adds the metrics before the first sample.

@@ -75,7 +75,7 @@ export interface Application
   readonly additionalAddresses?: () => readonly Address[];
 }
 
-export class Member {
+export class LocalMember {
   readonly engine: Engine;
   /** Inputs for the driver wait until `start` has run. */
   readonly driver: Driver;
