@@ -51,16 +51,15 @@ export const stages = [
     steps: [
       {
         files: [
-          'test/fleet/site-causes.test.ts',
+          `${integration}/quic-gossip.test.ts`,
+          'test/fleet/jobs.test.ts',
           'services/',
           'ui/',
           'test/documents/',
-          'test/protocol/',
           'test/support/',
           'test/hosts/field/',
         ],
       },
-      { files: [`${integration}/quic-gossip.test.ts`] },
     ],
   },
   {
@@ -94,9 +93,11 @@ export const stages = [
     steps: [
       {
         files: [
-          // Each of these files would take 4 s or more from the first stage.
-          'services/cli/src/hosts/host-change.test.ts',
-          'services/cli/src/hosts/root-replacement.test.ts',
+          // Each of these files and folders would take 4 s or more from the first stage.
+          'services/cli/src/hosts/',
+          'services/gossip/src/admission/',
+          'services/node/src/kubernetes/',
+          'test/protocol/',
           'services/features/src/alerting/notifications/debts.test.ts',
           'services/features/src/alerting/notifications/http-client.test.ts',
           'services/features/src/alerting/notifications/incidents.test.ts',
@@ -126,10 +127,6 @@ export const stages = [
           'services/node/src/view/network-state.long-history.test.ts',
           'services/verification/src/record-check.test.ts',
           'test/documents/wording.test.ts',
-          'test/protocol/fuzz/engine.test.ts',
-          'test/protocol/vectors/current.test.ts',
-          'test/protocol/fuzz/large-inputs.test.ts',
-          'test/protocol/property/way-back.test.ts',
           'ui/src/stores/network.fuzz.test.ts',
           // These files need root or other programs.
           'services/cli/src/edited-file.test.ts',
