@@ -40,7 +40,7 @@ const installation = once(spawn(process.execPath, [toolScript, ...missing], { st
 requirePackages();
 requireBuild();
 const compiler = join(root, 'node_modules', '@typescript', 'native', 'bin', 'tsc');
-runOrExit('Building the simulator', process.execPath, [compiler, '-b', 'test/protocol/simulator']);
+runOrExit('Building the simulator', process.execPath, [compiler, '-b', '--noCheck', 'test/protocol/simulator']);
 process.env['STARLING_TEST_COMPILED'] = '1';
 await installation;
 

@@ -74,6 +74,7 @@ export const stages = [
         '--pass-on-unpruned-suppressions',
       ],
       'the format': ['node_modules/prettier/bin/prettier.cjs', '--check', '--log-level=warn', '.'],
+      'the types of the services': ['node_modules/@typescript/native/bin/tsc', '-b', '.', 'test/protocol/simulator'],
       'the types of the web UI': ['node_modules/vue-tsc/bin/vue-tsc.js', '--noEmit', '-p', 'ui'],
       'the types of the tests': ['node_modules/@typescript/native/bin/tsc', '-p', 'test'],
       'the lint rules with types': [

@@ -46,6 +46,8 @@ export function requireBuild() {
   step('Building the services', process.execPath, [
     join(root, 'node_modules', '@typescript', 'native', 'bin', 'tsc'),
     '-b',
+    // The check of the types takes longer than the compilation. `npm test -- --only checks` does that check.
+    '--noCheck',
   ]);
   requireBundles();
   const sources = [...sourcesOf('ui'), 'ui/index.html', 'ui/vite.config.ts', 'package-lock.json'];
