@@ -1,5 +1,6 @@
 /** Two unrelated faults that begin together stay two incidents. */
 import { it } from 'vitest';
+import { runsEverything } from '../support/repetitions.js';
 import { expectOneMessageEach, firstSeed, otherFaults, shopFaults, wideFaults } from './shop-faults.js';
 
 /** The single faults in causes.test.ts have the seeds before this seed. */
@@ -10,6 +11,8 @@ const pairs = shopFaults.map((fault, i) => {
   return [faults.map(({ name }) => name).join(' and '), faults, seedOfFirstPair + i] as const;
 });
 
-it.each(pairs)('each fault is one message with its own victims if %s', (_title, faults, seed) =>
-  expectOneMessageEach(faults, seed),
+// The gate has one pair for each of the other faults.
+it.each(runsEverything ? pairs : pairs.slice(0, otherFaults.length))(
+  'each fault is one message with its own victims if %s',
+  (_title, faults, seed) => expectOneMessageEach(faults, seed),
 );
