@@ -179,26 +179,29 @@ it('three machines that lose an outside database send one message, and nothing t
 });
 
 describe('a path that fails, without any check', () => {
-  const styles = ['pooled', 'closed-by-server', 'closed-by-client'] as const;
-  it.each(
-    styles.flatMap(
-      (style) =>
-        [
-          [style, 'drops'],
-          [style, 'rejects'],
-        ] as const,
-    ),
-  )('is one message within two minutes, if connections are %s and a firewall %s them', async (style, action) => {
-    const fleet = await Fleet.start(uncheckedShop(style));
-    const isRejected = action === 'rejects';
-    const repair = fleet.network.impair({ from: ['app-1', 'app-2'], to: ['db-1'], port: 6_379, isRejected });
+  const firewalls = [
+    ['pooled', 'drops'],
+    ['closed-by-server', 'drops'],
+    ['closed-by-client', 'rejects'],
+    // The gate has only the rows above, which have each style of connections and each action.
+    ['pooled', 'rejects'],
+    ['closed-by-server', 'rejects'],
+    ['closed-by-client', 'drops'],
+  ] as const;
+  it.each(firewalls.slice(0, runsEverything ? undefined : 3))(
+    'is one message within two minutes, if connections are %s and a firewall %s them',
+    async (style, action) => {
+      const fleet = await Fleet.start(uncheckedShop(style));
+      const isRejected = action === 'rejects';
+      const repair = fleet.network.impair({ from: ['app-1', 'app-2'], to: ['db-1'], port: 6_379, isRejected });
 
-    expect(withoutStart(await onlyMessage(fleet))).toContain(
-      'app-1 and app-2 cannot reach port 6379 (redis-server) on db-1; search-1 can, so the fault is on the path',
-    );
-    repair();
-    await expectResolved(fleet);
-  });
+      expect(withoutStart(await onlyMessage(fleet))).toContain(
+        'app-1 and app-2 cannot reach port 6379 (redis-server) on db-1; search-1 can, so the fault is on the path',
+      );
+      repair();
+      await expectResolved(fleet);
+    },
+  );
 
   it.each([
     [
@@ -259,7 +262,7 @@ describe('an open port on a machine without systemd', () => {
     await expectResolved(fleet, '10m');
   });
 
-  it.each(['pooled', 'closed-by-server'] as const)(
+  it.each((['pooled', 'closed-by-server'] as const).slice(0, runsEverything ? undefined : 1))(
     'fails if it does not answer connections that are %s',
     async (style) => {
       const fleet = await start(style);
