@@ -150,7 +150,20 @@ export const stages = [
     hangMinutes: 80,
     prefersNode24: true,
     usesIdleTime: true,
-    steps: [{ files: [...namedFaults, 'test/fleet/', 'test/protocol/simulation/', 'test/protocol/scenarios/'] }],
+    steps: [
+      {
+        files: [
+          // The slowest files start first, so that no CPU idles at the end.
+          ...namedFaults,
+          'test/fleet/healthy-week.test.ts',
+          'test/fleet/search/seeds.test.ts',
+          'test/protocol/simulation/plans.test.ts',
+          'test/fleet/',
+          'test/protocol/simulation/',
+          'test/protocol/scenarios/',
+        ],
+      },
+    ],
   },
   {
     name: 'processes',
