@@ -27,7 +27,7 @@ export function requireNode() {
  * cannot start npm without a shell, and where the demo would lack signals such as SIGSTOP.
  */
 export function requirePackages() {
-  if (process.platform === 'win32') fail('On Windows, run Starling inside WSL 2, which `wsl --install` sets up.');
+  if (process.platform === 'win32') fail('On Windows, run Starling inside WSL 2, the Windows Subsystem for Linux.');
   const installed = join(root, 'node_modules', '.package-lock.json');
   if (existsSync(installed) && statSync(installed).mtimeMs >= statSync(join(root, 'package-lock.json')).mtimeMs) return;
   step('Installing packages (npm ci)', 'npm', [
