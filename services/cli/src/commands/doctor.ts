@@ -31,7 +31,7 @@ export const doctor = defineCommand({
   group: 'Every day',
   summary: 'show what is not watched, and whether messages get out',
   details:
-    'The exit code is 3 if something was watched and no longer is, or if messages do not get out. What was never watched is only listed.',
+    'The exit code is 3 if something was watched and no longer is, or if messages do not get out. What was never watched is only listed, and so is a node that was switched to telemetry only.',
   examples: ['doctor', 'doctor --all', 'doctor --ignore no-receiver'],
   flags: {
     ...queryFlags,

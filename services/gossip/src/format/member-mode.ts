@@ -7,5 +7,6 @@ export type MemberMode = 'telemetry' | 'library';
 
 /** Returns false for a member that applies no policy, evaluates no rule, and answers no question of the monitor. */
 export function runsMonitor({ labels }: { readonly labels: Readonly<Record<string, string>> }): boolean {
-  return labels[modeLabel] === undefined;
+  // A user of an earlier release may have given this label another value.
+  return labels[modeLabel] !== 'telemetry' && labels[modeLabel] !== 'library';
 }
