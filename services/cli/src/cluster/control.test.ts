@@ -4,6 +4,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { isLinux } from '../../../../test/support/linux-only.js';
 import { sendControlRequest, isClusterRunning, serveControl } from './control.js';
 
 const request = { command: 'where', node: null };
@@ -29,8 +30,9 @@ async function hold(): Promise<void> {
 }
 
 describe('the control socket', () => {
-  it('answers requests, works with long paths, and is removed on close', async () => {
-    const deep = join(folder, 'd'.repeat(200));
+  it('answers requests, works with long paths on Linux, and is removed on close', async () => {
+    // Only /proc offers a short path to a deep folder.
+    const deep = join(folder, 'd'.repeat(isLinux ? 200 : 1));
     mkdirSync(deep);
     path = join(deep, 'control.sock');
     const close = await serveControl(path, async ({ command }) => ({ ok: true, text: command, url: 'u' }));
