@@ -4,6 +4,7 @@ import {
   CoreRig,
   credentialRecord,
   descriptorRecord,
+  sampleOf,
   sampleRecord,
   type ToyKey,
   toyKey,
@@ -110,6 +111,16 @@ describe('a seed', () => {
     expect(rig.dialled).toEqual([]);
   });
 
+  it('asks the other seed for the records of a lost peer, and none of its many branches', () => {
+    const { rig, connect, announce } = createSeed();
+    const [lost, otherSeed] = [connect('198.51.100.2'), connect('198.51.100.3')];
+    const hosts = Array.from({ length: 12 }, (_, i) => announce(connect(`203.0.113.${i}`)));
+    rig.clear();
+    rig.feed({ type: 'connection-closed', connection: lost, reason: 'no answer', cause: 'lost' });
+    const isGrafted = (connection: number) => rig.messagesTo(connection).some(({ type }) => type === 'graft');
+    expect([otherSeed, ...hosts].filter(isGrafted)).toEqual([otherSeed]);
+  });
+
   it('dials another seed, however many peers depend on it', () => {
     const { rig, connect, announce } = createSeed();
     for (let i = 0; i < 12; i++) announce(connect(`203.0.113.${i}`));
@@ -142,7 +153,21 @@ describe('a host behind a router', () => {
     ]);
   });
 
-  it('sends no such message to a seed that would ban it for an unknown message', () => {
+  it('pushes the records of a neighbour to its remaining seed after it has lost the other seed', () => {
+    const { rig, seed } = createHost();
+    const lostSeed = rig.connect(keys[1]!, 'dialled', { address: '198.51.100.2:9740' });
+    const neighbour = rig.connect(keys[2]!, 'accepted', { address: '192.168.1.6:9740' });
+    introduceItself(rig, neighbour, keys[2]!, []);
+    rig.advance(1_000);
+    rig.receive(seed, { type: 'prune', prefixes: [prefixOf(keys[2]!)] });
+    rig.feed({ type: 'connection-closed', connection: lostSeed, reason: 'leaving' });
+    rig.clear();
+    rig.push(neighbour, [sampleOf(keys[2]!, 2, rig.nowMs)]);
+    rig.advance(limits.batchMs);
+    expect(rig.messagesTo(seed).filter(({ type }) => type === 'push')).toHaveLength(1);
+  });
+
+  it('sends no role to a seed that would ban it for an unknown message', () => {
     const { rig, seed } = createHost([]);
     rig.advance(2_000);
     expect(sentTo(rig, seed, 'branch')).toEqual([]);
