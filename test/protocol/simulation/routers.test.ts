@@ -102,7 +102,8 @@ it('masqueraded pods that find each other by DNS keep their ways out', () => {
 it('the uplink of a large branch has two connections to each seed, and carries a record once', () => {
   const { network } = createNetwork();
   network.addBranch({ hosts: 20 });
-  network.start(120);
+  // Idle nodes publish rarely, so their trees take some minutes to settle.
+  network.start(360);
   expect(network.observe(120).crossingsPerRecord).toBeLessThan(1.1);
   expect(network.seeds.map((seed) => peersOf(seed).filter(({ branch }) => branch !== null).length)).toEqual([2, 2]);
 });

@@ -167,6 +167,14 @@ describe('a host behind a router', () => {
     expect(rig.messagesTo(seed).filter(({ type }) => type === 'push')).toHaveLength(1);
   });
 
+  it('dials its seed again although two other public members are connected', () => {
+    const { rig, seed } = createHost();
+    for (const i of [1, 2]) rig.connect(keys[i]!, 'dialled', { address: `203.0.113.${i}:9740` });
+    rig.feed({ type: 'connection-closed', connection: seed, reason: 'no answer', cause: 'lost' });
+    rig.advance(2 * limits.dialBackoffMs);
+    expect(rig.dialled).toEqual([seedAddress]);
+  });
+
   it('sends no role to a seed that would ban it for an unknown message', () => {
     const { rig, seed } = createHost([]);
     rig.advance(2_000);

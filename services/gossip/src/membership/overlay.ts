@@ -283,10 +283,10 @@ export class Overlay {
 
   /** Dials a restarted seed at once. Without any way out, a node also returns at once to a seed that has shed it (PROTOCOL 6.17). */
   #dialWaysOut(): void {
-    while (this.waysOut.missingCount > 0 && this.addresses.diallingCount < limits.maxDials) {
+    while (this.waysOut.isBehindRouter && this.addresses.diallingCount < limits.maxDials) {
       const isWanted = this.#wantedAddresses();
       const address = this.addresses.pickCandidate(
-        (candidate) => isWanted(candidate) && this.waysOut.isOutside(candidate),
+        (candidate) => isWanted(candidate) && this.waysOut.isMissing(candidate),
         this.waysOut.isConnected ? 'skip-shed' : 'skip-backoff',
         this.#needsRememberedPeers,
       );
@@ -335,11 +335,8 @@ export class Overlay {
 
   /** Closes the connections that a node behind a router does not need, and the dependent peers beyond the limit (PROTOCOL 6.17, 6.18). */
   #trimAcrossRouters(): void {
-    const seeds = this.waysOut.surplusSeeds();
-    // During a partition, a further seed may be the only connection to the other part.
-    const surplus = seeds.length > 0 && this.#isPartitionSuspected() ? [] : seeds;
     const isOldEnough = ({ openedAtMs }: PeerConnection) => this.#context.nowMs - openedAtMs >= limits.crowdedMinAgeMs;
-    for (const peer of [...surplus, ...this.#branches.spare()].filter(isOldEnough))
+    for (const peer of [...this.waysOut.surplusSeeds(), ...this.#branches.spare()].filter(isOldEnough))
       this.#connections.close(peer, peerCloseCodes.surplus, 'more connections than wanted');
     for (const peer of this.#branches.excess().filter(isOldEnough)) {
       this.#context.reportLimitReached('maxDependentPeers');

@@ -68,22 +68,27 @@ export class WaysOut {
     return this.#outsidePeers().length > 0;
   }
 
-  /** The number of ways out that this node should dial now. Handshakes and pending dials count as ways out. */
-  get missingCount(): number {
-    if (!this.isBehindRouter || !this.#needsWaysOut) return 0;
-    const addresses = [...this.#context.peers.all()].map(({ address }) => address).concat(this.#addresses.dialling);
-    return limits.waysOut - addresses.filter((address) => this.isOutside(address)).length;
+  /**
+   * Whether this address would be a way out that this node lacks. Handshakes and pending dials count as ways out. One way out
+   * must be a seed, so that two members cannot become the only link of a branch by asking to be dialled.
+   */
+  isMissing(address: Address): boolean {
+    if (!this.isBehindRouter || !this.#needsWaysOut || !this.isOutside(address)) return false;
+    const addresses = [...this.#context.peers.all()].map((peer) => peer.address).concat(this.#addresses.dialling);
+    const waysOut = addresses.filter((other) => this.isOutside(other));
+    const isSeed = (other: Address): boolean => this.#addresses.isDiscovered(other);
+    return waysOut.length < limits.waysOut || (isSeed(address) && !waysOut.some(isSeed));
   }
 
   /** A node behind a router dials no more known addresses outside than it needs, however many connections it lacks. */
   mayDial(address: Address): boolean {
-    return !this.isBehindRouter || !this.isOutside(address) || this.missingCount > 0;
+    return !this.isBehindRouter || !this.isOutside(address) || this.isMissing(address);
   }
 
   /** Whether this node would keep a connection to the node that asks by a join. A further seed would be closed again. */
   answersJoin(address: Address): boolean {
     if (!this.isBehindRouter || !this.isOutside(address)) return true;
-    return this.#addresses.isDiscovered(address) ? this.missingCount > 0 : this.#needsWaysOut;
+    return this.#addresses.isDiscovered(address) ? this.isMissing(address) : this.#needsWaysOut;
   }
 
   /** Returns the seeds that this node does not need. The order is a rendezvous hash, so the seeds get equal shares. */
