@@ -130,7 +130,7 @@ describe.each(Object.entries(outputs))('%s', (_name, output) => {
 describe('the pages for users', () => {
   const root = join(import.meta.dirname, '..', '..');
   const manual = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.md') && !/^(?:develop|PROTOCOL)\b/.test(name))
+    .filter((name) => name.endsWith('.md') && !/^(?:develop|PROTOCOL|MONITOR-RECORDS)\b/.test(name))
     .map((name) => join('docs', name));
   const pages = [...manual, 'README.md', 'SECURITY.md', 'CHANGELOG.md', 'charts/starling/README.md', 'k8s/README.md'];
   /** Names in backticks, such as `told-by-check`, belong to an interface, and so they may stay. */
