@@ -288,6 +288,13 @@ export const stages = [
     steps: [{ files: ['test/bench/parts.long.test.ts'] }],
   },
   {
+    name: 'macos',
+    isInGate: false,
+    hangMinutes: 30,
+    tools: ['ip'],
+    steps: [{ files: [`${packages}/macos.test.ts`] }],
+  },
+  {
     name: 'packages',
     isInGate: false,
     hangMinutes: 60,

@@ -7,8 +7,8 @@ import { type NodeProcess, type Program, ProcessNetwork } from './node-process.j
 const deadlineMs = 400_000;
 export const timeout = 600_000;
 
-/** Starts two ordinary nodes, and a third node that `change` puts on another platform. */
-export async function expectMixedNetwork(change: Partial<Program>): Promise<void> {
+/** Starts two ordinary nodes, and a third node that `change` puts on another platform. Returns the third node. */
+export async function expectMixedNetwork(change: Partial<Program>): Promise<NodeProcess> {
   const network = await ProcessNetwork.open();
   onTestFinished(() => network.close());
   const first = await network.start('first');
@@ -32,4 +32,5 @@ export async function expectMixedNetwork(change: Partial<Program>): Promise<void
   await expect.poll(distinctReasons, { timeout: 60_000 }).toEqual(new Set(['no-quic']));
   // The second node may have learned of the first one through the third, before its own dial has succeeded.
   await expect.poll(() => reasons(first), { timeout: deadlineMs }).toContain('second undefined');
+  return other;
 }

@@ -61,7 +61,7 @@ export function start(cwd: string, starling: string, args: string[], env = envir
     return closed;
   };
   onTestFinished(async () => void (await stop()));
-  return { output: () => output, stop };
+  return { pid: child.pid, output: () => output, stop };
 }
 
 export async function getJson<T>(url: string): Promise<T | null> {
