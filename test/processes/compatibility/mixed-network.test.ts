@@ -22,7 +22,7 @@ import type { ReceivedNotification } from '../integration/notification-server.js
 import { expectRecordedHour, expectWhole, recordedMetric, recordHour } from './data-directory.js';
 import { deadlineMs, fillQueues, getJson, queueSettings, readStream, run, startGateway, today } from './programs.js';
 import { programsOf } from './released-build.js';
-import { currentVersion, isRunning, lastRelease, oldestRelease, skipReason } from './releases.js';
+import { currentVersion, isRunning, lastRelease, oldestRelease, runningReleases, skipReason } from './releases.js';
 
 /** The name of each version begins the names of its nodes. */
 const releaseByVersion = { beta: oldestRelease, first: '0.1.0', second: '0.2.0', last: lastRelease } as const;
@@ -307,3 +307,22 @@ describe.skipIf(reason !== '')(title, () => {
     expect(readdirSync(program.dataDir).join()).not.toContain('damaged');
   });
 });
+
+// Only `--all` has the programs of these releases.
+for (const release of runningReleases.filter((other) => !Object.values<string>(releaseByVersion).includes(other)))
+  it.skipIf(skipReason(release) !== '')(
+    `a node of ${release} joins today's node, and is the seed of another${skipReason(release)}`,
+    async ({ onTestFinished }) => {
+      const ownNetwork = await ProcessNetwork.open();
+      onTestFinished(() => ownNetwork.close());
+      const first = await ownNetwork.start('first');
+      const program = await ownNetwork.prepare('released', [first.address]);
+      const between = ownNetwork.run({ ...program, script: programsOf(release).node });
+      const last = await ownNetwork.start('last', [between.address]);
+
+      for (const member of [first, between, last]) {
+        const states = async () => (await member.nodes()).map(({ name, state }) => `${name} ${state}`).sort();
+        await expect.poll(states, poll).toEqual(['first alive', 'last alive', 'released alive']);
+      }
+    },
+  );
