@@ -32,7 +32,7 @@ export interface ListOffers {
   readonly ownLongHistory?: (span: LongSpan) => LongRecap;
 }
 
-/** `Evaluator` is the part of the node that runs the finders, as far as the list uses that part. */
+/** `Evaluator` is what the list needs of the part of the node that runs the finders. */
 export interface FeatureList<Evaluator = unknown> {
   /** The features by name. The node calls their hooks in this order, whatever the order of their starts. */
   readonly features: FeatureTable;

@@ -47,7 +47,7 @@ export interface Provider<Table extends SettingTable, Needed, Offers> extends Fe
 
 export type Started<Extra = unknown> = (RunningFeature & Extra) | Promise<RunningFeature & Extra>;
 
-/** What every feature gets. No member leads to another feature. */
+/** What every feature gets. A feature cannot reach another feature through this context. */
 export interface FeatureContext<Settings = unknown> {
   readonly settings: Settings;
   readonly self: OwnNode;
@@ -55,7 +55,7 @@ export interface FeatureContext<Settings = unknown> {
   readonly network: KnownNetwork;
   /**
    * States this node's value of a kind, for all nodes. State the whole value, changed or not, and do not modify it
-   * afterwards: the publisher (record-publisher.ts) sends only changes, and cuts the value to the room.
+   * afterwards: the publisher (record-publisher.ts) sends only changes, and shortens a value that is too large.
    */
   readonly publish: <Value>(kind: RecordKind<Value>, value: Value, options?: PublishOptions) => void;
   /** The record of what this node cannot watch, to which `noteBlindSpot` and `noteRead` add (blind-spots.ts). */
@@ -171,7 +171,7 @@ export interface Reading {
   /** The sources of this series, such as `file backup.prom`, written as the source's kind followed by its name. */
   readonly sources?: readonly string[] | undefined;
   /**
-   * A stable id of the measured object, for a series whose attributes can change. If the attributes change while an
+   * A stable id of the measured object, for a series whose attributes can change. If the attributes change while a
    * condition fires, this id lets the condition continue.
    */
   readonly identity?: string | undefined;

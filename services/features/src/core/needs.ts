@@ -1,6 +1,6 @@
 /**
  * The types of what only some features need. A feature names its needs, as in `Needs<'policy' | 'probes'>`, and gets them
- * from its line in node-features.ts. A feature that needs a function of one feature of an area declares that type itself.
+ * from its line in node-features.ts. If a need comes from a feature outside `core/`, the needing feature declares its type.
  */
 import type { Finding, HistorySeries } from '@starling/contract';
 import type { MetricDefinition, NodeId, QuestionId, RevokedIds } from '@starling/gossip';
@@ -119,7 +119,7 @@ export interface FindingResults {
 export interface CoreOffers {
   /** Returns the network-wide configuration (the policy), or null. The result changes when a policy is applied. */
   readonly policy: () => PolicyInForce | null;
-  /** Makes a finding of stored entries that have stopped counting, by the name of their kind. Null ends the finding. */
+  /** Reports that a signed setting, such as the seeds, is no longer in force (see `Lapse`). Null ends that finding. */
   readonly noteLapse: (kindName: string, lapse: Lapse | null) => void;
   /** Returns a threshold rule by name, or undefined if it is switched off. The result changes when rules are reloaded. */
   readonly rule: (name: string) => Rule | undefined;
