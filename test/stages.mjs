@@ -350,6 +350,7 @@ export const stages = [
         files: [`${kubernetes}/readme.test.ts`, `${kubernetes}/upgrade.test.ts`],
       },
       { env: { STARLING_TEST_HELM: '3' }, files: ['test/documents/chart/'] },
+      { files: [`${kubernetes}/telemetry-only.test.ts`] },
       // This file cuts the power of a machine, and uses both versions of Helm.
       { files: [`${kubernetes}/manual.test.ts`] },
     ],

@@ -45,6 +45,11 @@ true
 {{- $_ := set $choices "hasPodUser" (empty (.securityContext).runAsUser) -}}
 {{- range .env -}}
 {{- if eq (toString .value) "notify" }}{{ $_ := set $choices "notifying" (append $choices.notifying .name) }}{{ end -}}
+{{- /* Nodes with telemetry only have made no choice, so an upgrade to full nodes notifies as a new installation does. */ -}}
+{{- if and (eq .name "STARLING_TELEMETRY_ONLY") (eq (toString .value) "true") -}}
+{{- $_ := set $choices "notifying" (list "STARLING_WORKLOADS" "STARLING_APPLICATIONS" "STARLING_ENTRANCES" "STARLING_KUBERNETES_PARTIAL_FAULTS") -}}
+{{- $_ := set $choices "announcesSilences" true -}}
+{{- end -}}
 {{- if and (eq .name "STARLING_ANNOUNCE_SILENCES") (eq (toString .value) "true") }}{{ $_ := set $choices "announcesSilences" true }}{{ end -}}
 {{- end -}}
 {{- end -}}

@@ -21,8 +21,19 @@
 {{- if and (eq (toString .Values.serviceAccount.mountToken) "false") (include "starling.needsToken" .) -}}
 {{- fail "serviceAccount.mountToken: certificates.mode=request and discovery.endpointSlices need the token; choose another mode and the discovery by DNS, or remove this value" -}}
 {{- end -}}
+{{- if .Values.node.telemetryOnly -}}
+{{- $node := .Values.node -}}
+{{- range $name, $value := dict "node.notify.addresses" $node.notify.addresses "node.notify.secret" $node.notify.secret.name "node.notify.heartbeatSecret" $node.notify.heartbeatSecret.name "node.rules" $node.rules "node.containers=notify" (eq (toString $node.containers) "notify") "policy" .Values.policy -}}
+{{- if $value -}}
+{{- fail (printf "%s has no effect with node.telemetryOnly=true, whose nodes probe nothing, evaluate no rule and send no message. Remove one of the two values." $name) -}}
+{{- end -}}
+{{- end -}}
+{{- if regexMatch `^v?0\.[0-8]\.` (toString .Values.image.node.tag) -}}
+{{- fail (printf "node.telemetryOnly needs an image of release 0.9.0 or later, but image.node.tag is %s" .Values.image.node.tag) -}}
+{{- end -}}
+{{- end -}}
 {{- /* Earlier charts accepted these values, so an upgrade from them only warns in the notes. */ -}}
-{{- if include "starling.hasNewDefaults" . -}}
+{{- if or (include "starling.hasNewDefaults" .) .Values.node.telemetryOnly -}}
 {{- with include "starling.contradictions" . | fromJsonArray }}{{ fail (join "\n" .) }}{{ end -}}
 {{- end -}}
 {{- if and (include "starling.watchesEntrances" .) (not (include "starling.allowsProbes" .)) (not .Values.networkPolicy.extraEgress) -}}

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { monitorSettingNames } from '../../../services/node/src/monitor-setting-names.js';
 import { readSettings } from '../../../services/node/src/settings.js';
 import {
   chart,
@@ -13,6 +14,7 @@ import {
   notes,
   objects,
   podSpecs,
+  renderInCluster,
   valueAt,
 } from './helm.js';
 
@@ -54,7 +56,7 @@ function watchedIn(all: readonly KubernetesObject[]): string[] {
   const reachesPods = egress?.some(({ to }) => JSON.stringify(to) === '[{"namespaceSelector":{}}]') ?? true;
   const lists = (resource: string): boolean => reachesApi && rights.includes(resource);
   const isOn = (name: string): boolean => !['off', undefined].includes(environment[`STARLING_${name}`]);
-  const hasChecks = environment['STARLING_CHECKS'] !== 'false';
+  const hasChecks = environment['STARLING_CHECKS'] !== 'false' && !isOn('TELEMETRY_ONLY');
   const modes = ['WORKLOADS', 'APPLICATIONS', 'ENTRANCES', 'KUBERNETES_PARTIAL_FAULTS'];
   const abilities = {
     Nodes: isOn('DAEMON_SET') && lists('nodes'),
@@ -104,7 +106,9 @@ describe.skipIf(helmSkipReason !== '')(`what the nodes watch${helmSkipReason}`, 
     expect(everything).toHaveLength(10);
     const costly: string[] = [];
     // The platform grants the rights with `rbac.create=false`, and the nodes report each right that they lack.
-    const changes = [...everyChange(), 'node.workloadNamespaces={shop}'].filter((one) => one !== 'rbac.create=false');
+    // Nodes with telemetry only state their mode themselves.
+    const withoutGap = ['rbac.create=false', 'node.telemetryOnly=true'];
+    const changes = [...everyChange(), 'node.workloadNamespaces={shop}'].filter((one) => !withoutGap.includes(one));
     for (const change of changes) {
       const values = [...pinned, '--set', [change, companions[change] ?? []].flat().join()];
       let all: KubernetesObject[];
@@ -162,5 +166,39 @@ describe.skipIf(helmSkipReason !== '')(`what the nodes watch${helmSkipReason}`, 
         ports: [{ protocol: 'TCP' }],
       },
     ]);
+  });
+});
+
+describe.skipIf(helmSkipReason !== '')(`node.telemetryOnly${helmSkipReason}`, () => {
+  const telemetryOnly = (...values: string[]) => ['--set', ['node.telemetryOnly=true', ...values].join()];
+
+  it('gives the nodes their machines, and neither rights nor ways for anything else', () => {
+    const all = objects([...pinned, ...telemetryOnly('networkPolicy.enabled=true')]);
+    expect(environmentOf(nodesIn(all))).toMatchObject({ STARLING_TELEMETRY_ONLY: 'true', STARLING_HOST_ROOT: '/host' });
+    expect(watchedIn(all)).toEqual(['disks', 'other namespaces', 'messages']);
+    expect(findObject(all, 'ClusterRole')['rules']).toEqual([
+      { apiGroups: [''], resources: ['nodes'], verbs: ['get'] },
+    ]);
+    expect(notes(telemetryOnly())).toContain('With node.telemetryOnly, nobody is notified.');
+  });
+
+  it('sets nothing of which the nodes would warn', () => {
+    const values = telemetryOnly('ui.ingress.enabled=true', 'ui.ingress.hosts={a.example}', 'node.consumers=false');
+    const environment = environmentOf(nodesIn(objects(values)));
+    expect(monitorSettingNames.filter((name) => `STARLING_${name}` in environment)).toEqual([]);
+  });
+
+  it('leads to the nodes of a new installation when it is removed', () => {
+    const { objects: installed } = renderInCluster([], telemetryOnly());
+    expect(nodesIn(renderInCluster(installed, ['--is-upgrade']).objects)).toEqual(nodesIn(objects(pinned)));
+  });
+
+  it.each([
+    ['node.notify.addresses={https://a.example/}', 'node.notify.addresses has no effect'],
+    ['policy.checks.shop=https://a.example/', 'policy has no effect'],
+    ['node.workloads=notify', 'node.workloads=notify has no effect with node.telemetryOnly=true'],
+    ['image.node.tag=0.8.0', 'needs an image of release 0.9.0'],
+  ])('rejects %s, also in an upgrade', (value, message) => {
+    expect(() => objects(['--is-upgrade', ...telemetryOnly(value)])).toThrow(message);
   });
 });

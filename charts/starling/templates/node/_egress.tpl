@@ -50,7 +50,7 @@ true
 {{- define "starling.featureEgress" -}}
 {{- $node := .Values.node -}}
 {{- $rules := list -}}
-{{- if include "starling.allowsProbes" . -}}
+{{- if and (include "starling.allowsProbes" .) (not $node.telemetryOnly) -}}
 {{- /* Sites, checks and the metrics of pods can be in any namespace and at any port. */ -}}
 {{- $rules = append $rules (dict "to" (list (dict "namespaceSelector" dict)) "ports" (list (dict "protocol" "TCP"))) -}}
 {{- if include "starling.watchesEntrances" . -}}

@@ -6,6 +6,7 @@ value, and fails if something is lost that this list does not name.
 {{/* Each of the next templates gives the value that turns its feature off, or nothing while the feature is on. */}}
 {{- define "starling.whyNoMachines" -}}
 {{- if include "starling.watchesMachines" . -}}
+{{- else if .Values.node.telemetryOnly }}node.telemetryOnly=true
 {{- else if ne .Values.node.kind "DaemonSet" }}node.kind={{ .Values.node.kind }}
 {{- else if not .Values.node.machineLabels }}node.machineLabels=false
 {{- else if not .Values.node.watchMachines }}node.watchMachines=false
@@ -35,7 +36,8 @@ value, and fails if something is lost that this list does not name.
 {{- end -}}
 
 {{- define "starling.whyNoClusterProbes" -}}
-{{- if not .Values.node.probes }}node.probes=false
+{{- if .Values.node.telemetryOnly }}node.telemetryOnly=true
+{{- else if not .Values.node.probes }}node.probes=false
 {{- else if not (include "starling.hasClusterDns" .) }}node.dnsPolicy={{ .Values.node.dnsPolicy }}
 {{- end -}}
 {{- end -}}

@@ -31,14 +31,19 @@ true
 {{- if and .Values.node.machineLabels (include "starling.asksApiServer" .) }}true{{ end -}}
 {{- end -}}
 
+{{/* "true" if the nodes send requests that nobody has configured. */}}
+{{- define "starling.probes" -}}
+{{- if and .Values.node.probes (not .Values.node.telemetryOnly) }}true{{ end -}}
+{{- end -}}
+
 {{/* "true" if a few nodes watch which machines should exist. */}}
 {{- define "starling.watchesMachines" -}}
-{{- if and .Values.node.watchMachines (eq .Values.node.kind "DaemonSet") (include "starling.readsMachine" .) }}true{{ end -}}
+{{- if and .Values.node.watchMachines (not .Values.node.telemetryOnly) (eq .Values.node.kind "DaemonSet") (include "starling.readsMachine" .) }}true{{ end -}}
 {{- end -}}
 
 {{/* "true" if the nodes report troubled containers. YAML reads an unquoted `off` as false. */}}
 {{- define "starling.reportsContainers" -}}
-{{- if and (include "starling.hostAccess" .) .Values.node.consumers (has .Values.node.containers (list "show" "notify")) }}true{{ end -}}
+{{- if and (include "starling.hostAccess" .) .Values.node.consumers (not .Values.node.telemetryOnly) (has .Values.node.containers (list "show" "notify")) }}true{{ end -}}
 {{- end -}}
 
 {{/* "true" if a few nodes watch the workloads of the cluster. */}}
@@ -74,7 +79,7 @@ context, the user's choice, and the variable in which the installed pods have th
 {{/* `show` or `notify` for each feature that is on, by the name of its value in `node`, as YAML. */}}
 {{- define "starling.modes" -}}
 {{- $node := .Values.node -}}
-{{- if and $node.probes (include "starling.hasClusterDns" .) }}
+{{- if and (include "starling.probes" .) (include "starling.hasClusterDns" .) }}
 partialFaults: {{ include "starling.notifying" (list . $node.partialFaults "STARLING_KUBERNETES_PARTIAL_FAULTS") }}
 {{- end }}
 {{- if include "starling.watchesWorkloads" . }}
@@ -160,6 +165,8 @@ user's terms excludes them too.
 {{- $c := .Values.certificates -}}
 {{- $listen := .Values.node.listenAddress -}}
 {{- $modes := include "starling.modes" . | fromYaml -}}
+{{- /* A node with telemetry only warns of each setting of the monitor. */ -}}
+{{- $isMonitor := not .Values.node.telemetryOnly -}}
 - name: POD_NAME
   valueFrom: {fieldRef: {fieldPath: metadata.name}}
 - name: NODE_NAME
@@ -200,7 +207,7 @@ user's terms excludes them too.
 - name: STARLING_MOUNT_HELPER
   value: /run/mount-helper/socket
 {{- end }}
-{{- if not .Values.node.consumers }}
+{{- if and $isMonitor (not .Values.node.consumers) }}
 - name: STARLING_CONSUMERS
   value: "false"
 {{- end }}
@@ -208,7 +215,10 @@ user's terms excludes them too.
 - name: STARLING_CONTAINERS
   value: {{ .Values.node.containers | quote }}
 {{- end }}
-{{- if not .Values.node.probes }}
+{{- if not $isMonitor }}
+- name: STARLING_TELEMETRY_ONLY
+  value: "true"
+{{- else if not .Values.node.probes }}
 - name: STARLING_PROBES
   value: "false"
 {{- else if include "starling.hasClusterDns" . }}
@@ -311,8 +321,10 @@ user's terms excludes them too.
 - name: STARLING_RULES
   value: /etc/starling/rules/rules.json
 {{- end }}
+{{- if $isMonitor }}
 - name: STARLING_POLICY
   value: /etc/starling/policy/policy
+{{- end }}
 {{- $checks := default dict .Values.node.checks }}
 {{- if eq (toString $checks.enabled) "false" }}
 - name: STARLING_CHECKS
@@ -326,7 +338,7 @@ user's terms excludes them too.
 - name: STARLING_CHECKS_SECRETS_FILE
   value: /etc/starling/checks-secrets/{{ default "secrets.yaml" $checks.secrets.key }}
 {{- end }}
-{{- if include "starling.announcesSilences" . }}
+{{- if and $isMonitor (include "starling.announcesSilences" .) }}
 - name: STARLING_ANNOUNCE_SILENCES
   value: "true"
 {{- end }}
@@ -351,7 +363,7 @@ user's terms excludes them too.
   valueFrom:
     secretKeyRef: {name: {{ $notify.heartbeatSecret.name | quote }}, key: {{ $notify.heartbeatSecret.key | quote }}}
 {{- end }}
-{{- with $notify.pageUrl | default (include "starling.publishedUrl" .) }}
+{{- with and $isMonitor ($notify.pageUrl | default (include "starling.publishedUrl" .)) }}
 - name: STARLING_NOTIFY_PAGE_URL
   value: {{ . | quote }}
 {{- end }}
@@ -364,15 +376,15 @@ user's terms excludes them too.
   value: {{ $notify.noProxy | quote }}
 {{- end }}
 {{- if not (include "starling.hasOlderImage" (list . "node")) }}
-{{- with include "starling.gapsSetting" . }}
+{{- with and $isMonitor (include "starling.gapsSetting" .) }}
 - name: STARLING_CHART_GAPS
   value: {{ . | quote }}
 {{- end }}
-{{- if include "starling.isUiOpenToAll" . }}
+{{- if and $isMonitor (include "starling.isUiOpenToAll" .) }}
 - name: STARLING_CHART_OPEN_UI
   value: "true"
 {{- end }}
-{{- if or (has $c.mode (list "request" "shared")) (and (eq $c.mode "files") (not $c.files.nodeVolume)) }}
+{{- if and $isMonitor (or (has $c.mode (list "request" "shared")) (and (eq $c.mode "files") (not $c.files.nodeVolume))) }}
 - name: STARLING_RENEWED_BY
   value: cert-manager
 {{- end }}

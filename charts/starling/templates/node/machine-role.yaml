@@ -10,7 +10,7 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get{{ if include "starling.watchesMachines" . }}, list, watch{{ end }}]
-  {{- if .Values.node.probes }}
+  {{- if include "starling.probes" . }}
   # The probe of the API server. Its own addresses tell a broken Service from a dead API server.
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]

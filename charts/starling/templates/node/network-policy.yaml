@@ -75,7 +75,7 @@ spec:
         - {port: {{ . }}, protocol: TCP}
         {{- end }}
     {{- end }}
-    {{- if .Values.node.probes }}
+    {{- if include "starling.probes" . }}
     # The health port of kube-proxy. No selector matches the machine of a pod.
     - ports:
         - {port: 10256, protocol: TCP}

@@ -49,8 +49,8 @@ spec:
         - name: IGNORED_GAPS
           value: no-receiver
         {{- end }}
-        {{- if or (include "starling.hasOlderImage" (list . "node")) (include "starling.hasOlderImage" (list . "ui")) }}
-        # Releases before 0.7.0 have no `starling doctor`.
+        {{- if or .Values.node.telemetryOnly (include "starling.hasOlderImage" (list . "node")) (include "starling.hasOlderImage" (list . "ui")) }}
+        # Releases before 0.7.0 have no `starling doctor`, and nodes with telemetry only cannot answer it.
         - name: LACKS_DOCTOR
           value: "true"
         {{- end }}
