@@ -102,7 +102,7 @@ describe(`upgrade and removal${withoutPrevious}`, () => {
   it.runIf(findHelm(chosenHelm) !== undefined)(
     `Helm ${chosenHelm} undoes \`kubectl scale\` as the manual says`,
     async () => {
-      await kubectl(['--namespace', namespace, 'scale', `deployment/${release}-ui`, '--replicas=0']);
+      await kubectl(['--namespace', namespace, 'scale', `deployment/${release}-ui`, '--replicas=2']);
       const command = ['upgrade', release, chart, '--namespace', namespace, '--reset-then-reuse-values'];
       if (chosenHelm === 4) await expect(helm(command)).rejects.toThrow(/conflict.*\.spec\.replicas/);
       await helm(chosenHelm === 4 ? [...command, '--force-conflicts'] : command);
@@ -160,7 +160,7 @@ it.runIf(hasPrevious && findHelm(3) !== undefined)(
     await inHome('annotate', '--overwrite', `deployment/${release}-ui`, 'starling/ui-access=kept');
     await helm(['upgrade', release, previousChart, '--namespace', home, '--reuse-values'], 3);
     const before = await nodePod();
-    await inHome('scale', `deployment/${release}-ui`, '--replicas=0');
+    await inHome('scale', `deployment/${release}-ui`, '--replicas=2');
 
     const notes = await upgrade(home, []);
     expect(await countWebUis(home), 'either Helm undoes the scaling').toBe('1');
