@@ -13,7 +13,7 @@ import { clusterLines, readmeLine } from '../../support/readme-commands.js';
 import { findOwnAddress } from './support/chat.js';
 import { kubectl, run } from './support/kubectl.js';
 import { machine, machinesSkipReason } from './support/machines.js';
-import { monitoringSkipReason, query } from './support/prometheus.js';
+import { machinesScrapedSince, monitoringSkipReason } from './support/prometheus.js';
 import { registry, registryValues, removeNamespace } from './support/release.js';
 
 const poll = { timeout: 180_000, interval: 2_000 };
@@ -86,9 +86,9 @@ describe.runIf(skipReason === '' && hasPrograms)(`while a machine is dead${skipR
       expect(await runLines(linesOf(/install\.sh|set-context/), version)).toContain(`are down: ${deadMachine}.`);
       await expectWebUi(linesOf(/port-forward/));
 
+      const startMs = Date.now();
       await runLines(linesOf(/monitoring\.enabled/), version);
-      const scraped = `starling_node_up{namespace="${namespace}"} == 1`;
-      await expect.poll(() => query(scraped), poll).toHaveLength(livingCount);
+      await expect.poll(() => machinesScrapedSince(namespace, startMs), poll).toHaveLength(livingCount);
 
       // Only a pod that this upgrade has replaced can send the test.
       await runLines(linesOf(/notify|wait\.sh/), version);

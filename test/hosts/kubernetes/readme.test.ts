@@ -11,7 +11,7 @@ import { printed } from '../../support/printed-commands.js';
 import { clusterLines, readmeLine } from '../../support/readme-commands.js';
 import { openedPorts, promisedPorts, socketsScript } from '../../support/security-tables.js';
 import { chart, helm, kubectl, run } from './support/kubectl.js';
-import { monitoringSkipReason, query, rulesOf } from './support/prometheus.js';
+import { machinesScrapedSince, monitoringSkipReason, rulesOf } from './support/prometheus.js';
 import { registry, registryValues, release, removeNamespace } from './support/release.js';
 
 const poll = { timeout: 120_000, interval: 1_000 };
@@ -119,10 +119,9 @@ describe.runIf(isDisposable)(`the installation of the README${skipReason}`, () =
     `gives Prometheus every machine and sound rules${monitoringSkipReason}`,
     async () => {
       const options = ['--namespace', namespace, '--reset-then-reuse-values', '--set', 'monitoring.enabled=true'];
+      const startMs = Date.now();
       await helm(['upgrade', release, chart, ...options]);
-      const scrapedNames = async (): Promise<unknown[]> =>
-        (await query(`starling_node_up{namespace="${namespace}"} == 1`)).map((labels) => labels['node']).sort();
-      await expect.poll(scrapedNames, poll).toEqual(await machineNames());
+      await expect.poll(() => machinesScrapedSince(namespace, startMs), poll).toEqual(await machineNames());
       const healthOfRules = async (): Promise<Set<string>> =>
         new Set((await rulesOf(`${namespace}.${release}`)).map(({ health }) => health));
       await expect.poll(healthOfRules, poll).toEqual(new Set(['ok']));

@@ -39,6 +39,16 @@ export async function query(expression: string): Promise<readonly Readonly<Recor
   return (await ask<{ result: { metric: Record<string, string> }[] }>(path)).result.map(({ metric }) => metric);
 }
 
+/**
+ * Returns the sorted names of the machines that Prometheus has seen up since a time. Without that time, the series of an
+ * earlier installation in the same namespace would count for five more minutes.
+ */
+export async function machinesScrapedSince(wanted: string, sinceMs: number): Promise<unknown[]> {
+  const series = `starling_node_up{namespace="${wanted}"}`;
+  const found = await query(`${series} == 1 and timestamp(${series}) > ${Math.floor(sinceMs / 1_000)}`);
+  return found.map((labels) => labels['node']).sort();
+}
+
 export interface Rule {
   readonly name: string;
   readonly health: string;
