@@ -78,5 +78,9 @@ helm upgrade --install starling "$root/charts/starling" --namespace "$namespace"
 
 # With one of these options, Helm has waited as the user has chosen, or has installed nothing.
 [[ " $*" =~ \ --(wait|dry-run)($|[\ =]) ]] && exit
-[[ " $*" =~ \ --timeout[\ =]([^\ ]+) ]] && timeout=${BASH_REMATCH[1]} || timeout=5m
+if [[ " $*" =~ \ (-n|--namespace|--kube) ]]; then
+  echo "Helm got another namespace or cluster than kubectl. To wait for the pods there, run k8s/wait.sh in that context."
+  exit
+fi
+[[ " $* " =~ \ --timeout[\ =](([0-9]+h)?([0-9]+m)?([0-9]+s)?)\  ]] && timeout=${BASH_REMATCH[1]} || timeout=5m
 NAMESPACE=$namespace RELEASE=starling "$root/k8s/wait.sh" "$timeout"

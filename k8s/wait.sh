@@ -30,9 +30,11 @@ describe_unfinished() { # namespace name dead-machines
   revision=$("${get[@]}" controllerrevisions "${selector[@]}" --sort-by .revision \
     --output 'jsonpath={.items[-1:].metadata.labels.controller-revision-hash}') || return
   local fields="{.spec.nodeName},{.metadata.labels.controller-revision-hash},$ready,{.metadata.deletionTimestamp}"
+  # A pod that is not scheduled yet names its machine only in its affinity.
+  fields+=',{.spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchFields[0].values[0]}'
   "${get[@]}" pods "${selector[@]}" --output "jsonpath={range .items[*]}$fields{\"\\n\"}{end}" |
     awk -F , -v revision="$revision" -v desired="$desired" -v dead=" $3 " '
-      $1 == "" { next }
+      $1 == "" { $1 = $5 }
       !seen[$1]++ { machines++ }
       !index(dead, " " $1 " ") && ($2 != revision || $3 != "True" || $4 != "") { late = late " " $1 }
       END {

@@ -79,16 +79,24 @@ describe('k8s/install.sh', () => {
     ['a,new,True, b,new,True, dead,old,False,deleted', ''],
     ['a,new,True, b,old,True, dead,old,False,deleted', 'no new pod that is ready: b.'],
     ['a,new,False, b,new,True,deleted dead,new,,', 'no new pod that is ready: a b.'],
-    ['a,new,True, dead,new,, ,new,,', '2 of 3 machines have a pod'],
+    ['a,new,True, dead,new,,', '2 of 3 machines have a pod'],
+    ['a,new,True, ,new,,,b ,new,,,dead', 'no new pod that is ready: b.'],
   ])('waits only for the machines that are up, with the pods %s', (pods, message) => {
     const { status, stderr } = install(['registry.invalid', '--timeout', '0s'], { ARCHITECTURES: 'amd64', PODS: pods });
     expect([status, stderr]).toEqual([message === '' ? 0 : 1, expect.stringContaining(message)]);
   });
 
-  it.each(['--dry-run=server', '--wait=false', '--wait'])('does not wait by itself with %s', (option) => {
-    const variables = { ARCHITECTURES: 'amd64', FAILING: 'helm get' };
-    expect(install(['registry.invalid', option], variables)).toMatchObject({ status: 0, isInstalled: true });
+  it('waits for the default time if Helm gets a timeout with a fraction', () => {
+    expect(install(['registry.invalid', '--timeout=1.5m'], { ARCHITECTURES: 'amd64' }).status).toBe(0);
   });
+
+  it.each(['--dry-run=server', '--wait=false', '--wait', '--namespace=other', '--kube-context=other'])(
+    'does not wait by itself with %s',
+    (option) => {
+      const variables = { ARCHITECTURES: 'amd64', FAILING: 'helm get' };
+      expect(install(['registry.invalid', option], variables)).toMatchObject({ status: 0, isInstalled: true });
+    },
+  );
 
   it('loads the images into kind, and names the CPUs that get no node', () => {
     const { calls, ...result } = install([], { CONTEXT: 'kind-test', ARCHITECTURES: 'amd64 s390x' });
