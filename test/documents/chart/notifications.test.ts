@@ -70,11 +70,12 @@ describe.skipIf(helmSkipReason !== '')(`an address of ntfy without a topic${helm
 
   it.each([
     'https://ntfy.sh',
+    'https://ntfy.sh/starling/secret',
     'phone=ntfy:https://a.example/topic/',
     'https://b.example/x; ntfy:http://a.example/a.b?p=/x',
   ])('is rejected by a new installation: %s', (address) => {
     expect(readSinks(address)).toMatchObject({
-      value: expect.arrayContaining([expect.objectContaining({ warning: expect.stringContaining(rule) })]),
+      value: expect.arrayContaining([expect.objectContaining({ warning: expect.stringContaining('a topic') })]),
     });
     expect(() => renderInCluster([], withAddresses(address))).toThrow(rule);
   });

@@ -101,19 +101,20 @@ entrances: {{ include "starling.notifying" (list . ($node.entrances | default (e
 {{- if regexMatch "(?i)//ntfy\\.sh/(my-secret-topic|your-topic)($|[^-\\w])" (join "," .Values.node.notify.addresses) }}true{{ end -}}
 {{- end -}}
 
-{{/* The addresses of ntfy that name no valid topic, as a JSON list. The node's receivers/ntfy.ts has the same pattern for a topic. */}}
+{{/* The addresses of ntfy that name no valid topic, as a JSON list. The node's receivers/ntfy.ts has the same rules. */}}
 {{- define "starling.addressesWithoutTopic" -}}
 {{- $found := list -}}
 {{- $lines := regexReplaceAll `[\s,;]+(([\w-]+=)?([\w-]+:)?(http|smtp)s?://|$)` (join "," .Values.node.notify.addresses) "\n${1}" -}}
 {{- range splitList "\n" $lines -}}
 {{- $isNtfy := regexMatch `^([\w-]+=)?(ntfy:https?://|https?://([^/]*@)?ntfy\.sh($|[:/?#]))` . -}}
-{{- if and $isNtfy (not (regexMatch `^[^/]+//[^?#]+/[\w-]{1,64}($|[?#])` .)) }}{{ $found = append $found . }}{{ end -}}
+{{- $hasPublicPrefix := regexMatch `^[^/]+//([^/]*@)?ntfy\.sh(:\d+)?/[^?#]*/` . -}}
+{{- if and $isNtfy (or $hasPublicPrefix (not (regexMatch `^[^/]+//[^?#]+/[\w-]{1,64}($|[?#])` .))) }}{{ $found = append $found . }}{{ end -}}
 {{- end -}}
 {{- toJson $found -}}
 {{- end -}}
 
 {{- define "starling.topicRule" -}}
-node.notify.addresses: ntfy gets no messages: the address must end with a topic of 1 to 64 letters, digits, "-" or "_".
+node.notify.addresses: ntfy is set up wrongly: the address must end with a topic of 1 to 64 letters, digits, "-" or "_". On ntfy.sh, the topic is the whole path.
 {{- end -}}
 
 {{/* The name of the PriorityClass that the chart creates, if it does. The dot is as in machine-role.yaml. */}}

@@ -151,7 +151,7 @@ it('a new host and a new network refuse the example topic, and propose a random 
 });
 
 const withoutTopic = 'ntfy:https://ntfy.example/secret.topic';
-const topicRule = 'ntfy ntfy.example gets no messages: the address must end with a topic of 1 to 64 letters';
+const topicRule = 'ntfy ntfy.example is set up wrongly: the address must end with a topic of 1 to 64 letters';
 
 it('a host rejects a new address of ntfy without a topic, and starts with the address that it has', async () => {
   const { host, up } = volumes();
@@ -161,7 +161,7 @@ it('a host rejects a new address of ntfy without a topic, and starts with the ad
 
   storeSettings(host, 'node', { STARLING_NOTIFY: withoutTopic });
   expect(await up()).toContain(topicRule);
-  expect(await up({ STARLING_NOTIFY: `${notify},${withoutTopic}` })).toMatch(/#2 gets no messages/);
+  expect(await up({ STARLING_NOTIFY: `${notify},${withoutTopic}` })).toMatch(/#2 is set up wrongly/);
   await expect(up({ STARLING_NOTIFY: `${withoutTopic}/` })).rejects.toThrow(topicRule);
 });
 

@@ -21,12 +21,12 @@ export function readNotifyFlag(text: string, source: string = '--notify'): strin
   return asSettingValue(text);
 }
 
-/** Returns one sentence for each address to which no message can arrive, such as an address of ntfy without a topic. */
+/** Returns one sentence for each address that its service cannot use as meant, such as an address of ntfy without a topic. */
 export function describeUnusableAddresses(addresses: string): string[] {
   const sinks = readSinks(addresses);
   if (!sinks.ok) return [];
   return sinks.value.flatMap(({ name, warning }) =>
-    warning === undefined ? [] : `${name} gets no messages: ${warning}.`,
+    warning === undefined ? [] : `${name} is set up wrongly: ${warning}.`,
   );
 }
 

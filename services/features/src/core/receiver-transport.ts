@@ -16,7 +16,7 @@ export interface NamedAddress {
 /** An address, together with what the transport must know about the service behind the address. */
 export interface Destination extends NamedAddress {
   readonly receiver: { readonly type: string; readonly mayAnswerWithPage?: boolean; readonly moves?: ChatMoves };
-  /** Why the service will reject every message to this address. The text contains no part of the URL. */
+  /** Why the service will reject or misdirect the messages to this address. The text contains no part of the URL. */
   readonly warning?: string | undefined;
 }
 

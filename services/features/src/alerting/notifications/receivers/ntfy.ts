@@ -19,10 +19,15 @@ const parametersByHeader: Readonly<Record<string, readonly string[]>> = {
 const emojis = { critical: 'rotating_light', warning: 'warning', resolved: 'white_check_mark' } as const;
 
 /**
- * The path may have a prefix, which a reverse proxy removes. The chart's "starling.addressesWithoutTopic" has the same
- * pattern.
+ * The path on a private server may have a prefix, which a reverse proxy removes. ntfy.sh would publish to the prefix,
+ * which anybody can guess. The chart's "starling.addressesWithoutTopic" has the same rules.
  */
-const pathWithTopic = /\/[\w-]{1,64}$/;
+function describeWrongTopic({ hostname, pathname }: URL): string | undefined {
+  if (!/\/[\w-]{1,64}$/.test(pathname))
+    return 'the address must end with a topic of 1 to 64 letters, digits, "-" or "_"';
+  if (hostname === 'ntfy.sh' && pathname.lastIndexOf('/') > 0) return 'a topic of ntfy.sh cannot contain "/"';
+  return undefined;
+}
 
 export const ntfy: Receiver = {
   type: 'ntfy',
@@ -32,10 +37,7 @@ export const ntfy: Receiver = {
   completeUrl: (url) => {
     if (url.username.startsWith('tk_') && url.password === '') [url.username, url.password] = ['', url.username];
   },
-  addressWarning: ({ pathname }) =>
-    pathWithTopic.test(pathname)
-      ? undefined
-      : 'the address must end with a topic of 1 to 64 letters, digits, "-" or "_"',
+  addressWarning: describeWrongTopic,
   request: (message, context, url) => {
     const { title, level, links } = present(message, context);
     const headers = {
