@@ -1,7 +1,7 @@
 /**
  * Ten nodes, first at rest and then scraped. Beside them run a node_exporter that is scraped every 15 s, and a whole Prometheus stack
  * for ten machines, if these programs are on the PATH. So do ten nodes that each run in a pod beside 110 pods.
- * Ten nodes of the last release, or of the bundle in `--program`, run at the same time.
+ * Ten nodes of the last release, or of the bundle in `--program`, run at the same time, and so do ten nodes with telemetry only.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -53,12 +53,13 @@ export async function measure({ quick, minutes, releasedProgram, program = relea
   };
   const run = (options) =>
     runContestant({ ...options, quick, isScraped: true, observationMs: quick ? undefined : 60_000 * minutes });
-  const [ours, exporter, stack, other, inPod] = await Promise.all([
+  const [ours, exporter, stack, other, inPod, telemetryOnly] = await Promise.all([
     run({}),
     quick || programs.exporter === undefined ? null : run({ exporter: programs.exporter }),
     quick || Object.values(programs).includes(undefined) ? null : run({ stack: programs }),
     program === undefined ? null : run({ program, onlyQuiet: true }),
     isIsolated ? run({ pods: quick ? 3 : podCount, onlyQuiet: true }) : null,
+    run({ isTelemetryOnly: true, onlyQuiet: true }),
   ]);
   const { quiet, wakeUps, wakeSeconds, detectionSeconds } = ours;
   const compare = (rival, theirs, limits) =>
@@ -93,10 +94,25 @@ export async function measure({ quick, minutes, releasedProgram, program = relea
     { name: 'from a read until all values are fresh', value: wakeSeconds, unit: 's', atMost: 2 },
     { name: 'from a death until it is known everywhere', value: detectionSeconds, unit: 's', atMost: quick ? 60 : 12 },
     ...(inPod === null ? [] : Object.keys(situations).flatMap((situation) => podFigures(inPod, ours, situation))),
+    ...telemetryOnlyFigures(telemetryOnly, ours),
     ...compare('node_exporter', exporter, { CPU: 4, 'anonymous memory': 4.2, bytes: 1 }),
     ...compare('a tenth of the Prometheus stack', stack, { CPU: 2.5, memory: 2.5, bytes: 1 }),
     ...Object.keys(situations).flatMap((situation) => figuresBesideRelease(ours, other, situation)),
   ];
+}
+
+/** Compares a node with telemetry only with a full node, both at rest. */
+export function telemetryOnlyFigures({ quiet: own }, { quiet: full }) {
+  return Object.entries({ CPU: 0.6, 'anonymous memory': 0.8 }).map(([quantity, atMost]) => {
+    const [field, unit] = quantities[quantity];
+    return {
+      name: `${quantity} with telemetry only, against a full node`,
+      value: own[field] / full[field],
+      unit: 'x',
+      atMost,
+      from: `${own[field].toPrecision(3)} against ${full[field].toPrecision(3)} ${unit}`,
+    };
+  });
 }
 
 function figuresBesideRelease(ours, released, situation) {

@@ -15,9 +15,19 @@ import { startNameServer } from './name-server.mjs';
 import { startPods, startProbes } from './pods.mjs';
 import { scrapeIntervalMs, startExporter, startStack } from './prometheus.mjs';
 
-const { exporter, stack, program, isIsolated, quick, isScraped, pods, onlyQuiet, customSeries, ...times } = JSON.parse(
-  process.argv[2],
-);
+const {
+  exporter,
+  stack,
+  program,
+  isIsolated,
+  quick,
+  isScraped,
+  pods,
+  onlyQuiet,
+  customSeries,
+  isTelemetryOnly,
+  ...times
+} = JSON.parse(process.argv[2]);
 /** V8 compiles and collects in the first minutes what the start has left. */
 const settleMs = times.settleMs ?? (quick ? 0 : 180_000);
 const observationMs = times.observationMs ?? (quick ? 500 : 120_000);
@@ -85,6 +95,7 @@ async function measureNodes() {
       options.settings.STARLING_CHANGES = 'true';
       if (isIsolated) for (const name of Object.keys(apartFromMachine)) options.settings[name] = undefined;
       if (customSeries !== undefined) options.settings.STARLING_TEXTFILES = join(folder, 'metrics');
+      if (isTelemetryOnly) options.settings.STARLING_TELEMETRY_ONLY = 'true';
       Object.assign(options.settings, otherPods?.settings);
       if (otherPods !== null) startProbes(options.settings.STARLING_METRICS_LISTEN);
       if (i === countingNode) {
