@@ -112,7 +112,13 @@ export function featuresOf(
   }
   // The list of gaps reads only the checks of the policy.
   const policy = (): PolicyInForce => ({ checks: [...(shop?.assignment.keys() ?? [])] }) as unknown as PolicyInForce;
-  const context = { ...contextOf({ self: { id: self.id, name: self.name } }), network: state, clock: state, policy, graph: () => findings.graph() };
+  const context = {
+    ...contextOf({ self: { id: self.id, name: self.name } }),
+    network: state,
+    clock: state,
+    policy,
+    graph: () => findings.graph(),
+  };
   const { listExpectations } = expectationHandlers(context, {} as RetireRequests);
   const listChecks = (): ChecksResponse => {
     const view = finderViewOf({ asOf: state.asOf(), nodes: state.statuses(), record: state.record.bind(state) });
