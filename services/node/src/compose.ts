@@ -16,7 +16,7 @@ import { createGossip } from './wiring/gossip.js';
 import { openKubernetesApi, readNodeLabels } from './wiring/kubernetes.js';
 import { startMeasuring } from './wiring/measuring.js';
 import { MetricsEndpoint } from './wiring/metrics-endpoint.js';
-import type { OnStop, RunningMode } from './wiring/mode.js';
+import type { NodeMode, OnStop, RunningMode } from './wiring/mode.js';
 import { systemPlatform } from './wiring/platform.js';
 
 export interface RunningNode {
@@ -53,7 +53,6 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
       clock,
       scheduler,
       machine: openMachine({ host, root: hostRoot, clock, scheduler }),
-      mode,
       ...mode.openClients(version),
       random: createRandom(),
       storage: (file) => new StateFile({ ...file, dataDir: settings.dataDir, log: context.log }),
@@ -62,7 +61,7 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
       platform: systemPlatform,
       kubernetesApi,
     };
-    const node = await startNode(base);
+    const node = await startNode(base, mode);
     return { stop: () => node.stop().then(identity.release) };
   } catch (error) {
     await identity.release();
@@ -71,7 +70,7 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
 }
 
 /** Starts all parts of a node on the given base. The virtual fleet calls this function too. @throws StartError */
-export async function startNode(base: NodeBase): Promise<RunningNode> {
+export async function startNode(base: NodeBase, mode: NodeMode): Promise<RunningNode> {
   const running: Stop[] = [];
   const stop = async (): Promise<void> => {
     for (const stopOne of running.splice(0).reverse()) await stopOne();
@@ -80,7 +79,7 @@ export async function startNode(base: NodeBase): Promise<RunningNode> {
     const unsaved = new UnsavedFiles(base.scheduler, base.otherUnsavedFiles);
     const storage = unsaved.watch(base.storage);
     const blockStorage = unsaved.watchBlocks(base.blockStorage);
-    await startParts({ ...base, storage, blockStorage }, unsaved, (stopOne) => running.push(stopOne));
+    await startParts({ ...base, storage, blockStorage }, mode, unsaved, (stopOne) => running.push(stopOne));
     return { stop };
   } catch (error) {
     await stop();
@@ -88,7 +87,7 @@ export async function startNode(base: NodeBase): Promise<RunningNode> {
   }
 }
 
-async function startParts(base: NodeBase, unsaved: UnsavedFiles, onStop: OnStop): Promise<void> {
+async function startParts(base: NodeBase, mode: NodeMode, unsaved: UnsavedFiles, onStop: OnStop): Promise<void> {
   const { settings, identity, version, clock, platform, log } = base;
   // A mistake in the seeds ends the start before the node waits for its certificate.
   readSeeds(settings);
@@ -124,7 +123,7 @@ async function startParts(base: NodeBase, unsaved: UnsavedFiles, onStop: OnStop)
 
   const { registry } = endpoint.metrics;
   const dependencies = { labels, engine, driver, view, memory, revoked, setSeeds, certificates, registry };
-  runningMode = await base.mode.start(base, features, dependencies, onStop);
+  runningMode = await mode.start(base, features, dependencies, onStop);
   const { findings, checks } = runningMode;
 
   const deprecated = settings.deprecatedFields ? new DeprecatedFields(view, clock) : undefined;

@@ -175,8 +175,9 @@ export class NodeService extends Service {
     process.after(201, () => {
       for (const [port, inode] of this.listeners) machine.files.link(`/proc/self/fd/${port}`, `socket:[${inode}]`);
       const base = this.adapt({ ...this.#createBase(process), exceptions }, process);
+      const mode = base.settings.isTelemetryOnly ? telemetryOnlyMode : monitorMode;
       this.#running = machine.timeline.whileLoading(
-        this.isProgram ? this.#startProgram(base) : startNode(machine.fleet.spec.adapt?.(base, machine) ?? base),
+        this.isProgram ? this.#startProgram(base) : startNode(machine.fleet.spec.adapt?.(base, machine) ?? base, mode),
       );
       this.#running.catch((error: unknown) => machine.fleet.errors.push(`${machine.name}: ${String(error)}`));
     });
@@ -217,7 +218,6 @@ export class NodeService extends Service {
     const settings = readSettings({ ...own, ...this.settings }, []);
     return {
       settings,
-      mode: settings.isTelemetryOnly ? telemetryOnlyMode : monitorMode,
       version: this.version,
       identity: {
         nodeId: key.id,

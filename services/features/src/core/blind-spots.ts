@@ -7,8 +7,9 @@
  * The node remembers which sources it has read. If such a source stays unreadable, its entry is marked as lost.
  */
 import { type GapReasonName, gapReasonOf } from '@starling/contract';
-import type { FeatureContext } from './feature.js';
-import type { RecordKind } from '../records/record-kind.js';
+import type { Now } from '@starling/gossip';
+import type { Scheduler } from '@starling/runtime';
+import type { Publish, RecordKind } from '../records/record-kind.js';
 import { codecOf, field } from '../records/fields.js';
 
 export interface BlindSpot {
@@ -68,16 +69,19 @@ export interface SightMemory {
   readonly spots: readonly BlindSpot[];
 }
 
-type Owner = Pick<FeatureContext, 'blindSpots'>;
+interface Owner {
+  readonly blindSpots: Omit<BlindSpots, 'start'>;
+}
 
-interface Surroundings extends Pick<FeatureContext, 'clock'> {
-  readonly scheduler: Pick<FeatureContext['scheduler'], 'after'>;
+interface Surroundings {
+  readonly clock: { now(): Now };
+  readonly scheduler: Pick<Scheduler, 'after'>;
   /** Called when the memory has changed. */
   readonly onChange: () => void;
 }
 
 export class BlindSpots {
-  readonly #publish: FeatureContext['publish'];
+  readonly #publish: Publish;
   readonly #spots = new Map<string, BlindSpot>();
   readonly #watched = new Set<string>();
   /** The monotonic time of the first of the present good or failed reads of each source. */
@@ -88,7 +92,7 @@ export class BlindSpots {
   readonly #unconfirmed = new Map<string, object>();
   #surroundings: Surroundings | undefined;
 
-  constructor(publish: FeatureContext['publish']) {
+  constructor(publish: Publish) {
     this.#publish = publish;
   }
 

@@ -12,7 +12,7 @@ import type { GraphSource, Subject } from './causes/subject.js';
 import type { Finder, FinderView } from './finder.js';
 import type { Recap } from '../records/history/recap.js';
 import type { Cluster } from '../platform/kubernetes/cluster.js';
-import type { RecordKind } from '../records/record-kind.js';
+import type { Publish, PublishOptions, RecordKind } from '../records/record-kind.js';
 import type { MeasurementGaps, RecordedValue, ReplicaValue, SeriesReading } from './series.js';
 import type { Machine } from '../platform/machine/machine.js';
 import type { State, StateDeclaration, StoredFile, StoredFileOptions } from './state.js';
@@ -20,6 +20,8 @@ import type { Explanation, NamedFacts } from './rules/record.js';
 import type { BlindSpots } from './blind-spots.js';
 
 export type { StoredFile, StoredFileOptions };
+
+export type { PublishOptions };
 
 export type SettingTable = Readonly<Record<string, SettingDefinition<unknown>>>;
 
@@ -57,7 +59,7 @@ export interface FeatureContext<Settings = unknown> {
    * States this node's value of a kind, for all nodes. State the whole value, changed or not, and do not modify it
    * afterwards: the publisher (record-publisher.ts) sends only changes, and shortens a value that is too large.
    */
-  readonly publish: <Value>(kind: RecordKind<Value>, value: Value, options?: PublishOptions) => void;
+  readonly publish: Publish;
   /** The record of what this node cannot watch, to which `noteBlindSpot` and `noteRead` add (blind-spots.ts). */
   readonly blindSpots: Omit<BlindSpots, 'start'>;
   readonly clock: {
@@ -84,16 +86,6 @@ export interface FeatureContext<Settings = unknown> {
   readonly state: <Value, Stored>(declaration: StateDeclaration<Value, Stored>) => Promise<State<Value>>;
   readonly random: Random;
   readonly log: Log;
-}
-
-/** Without an option, a changed value is sent with the node's next measurement. */
-export interface PublishOptions {
-  /** Sends a changed value at once. */
-  readonly isUrgent?: boolean;
-  /** The faults that the value shows. The value is urgent if they differ from the faults of the previous value. */
-  readonly faults?: readonly unknown[];
-  /** Lets the value wait for a minute. */
-  readonly isRoutine?: boolean;
 }
 
 export interface OwnNode {

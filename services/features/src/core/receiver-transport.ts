@@ -1,5 +1,6 @@
 /** The interface through which notifications leave the node. */
-import type { Needs } from './needs.js';
+import type { StoredFile, StoredFileOptions } from '@starling/runtime';
+import type { FeatureContext } from './feature.js';
 
 export interface NamedAddress {
   /**
@@ -45,7 +46,12 @@ export interface ClientSettings {
   readonly probes: boolean;
 }
 
-export type ReceiverContext = Needs<'self' | 'log' | 'storage' | 'scheduler'> & { readonly settings: ClientSettings };
+export interface ReceiverContext extends Pick<
+  FeatureContext<ClientSettings>,
+  'settings' | 'self' | 'log' | 'scheduler'
+> {
+  readonly storage: (file: StoredFileOptions) => StoredFile;
+}
 
 /** Everything by which notifications leave the node. A test replaces the transport, and then no socket is opened. */
 export interface ReceiverTransport {

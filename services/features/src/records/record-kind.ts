@@ -82,3 +82,15 @@ export interface RecordKind<Value = unknown> {
    */
   readonly nodeField?: string;
 }
+
+export type Publish = <Value>(kind: RecordKind<Value>, value: Value, options?: PublishOptions) => void;
+
+/** Without an option, a changed value is sent with the node's next measurement. */
+export interface PublishOptions {
+  /** Sends a changed value at once. */
+  readonly isUrgent?: boolean;
+  /** The faults that the value shows. The value is urgent if they differ from the faults of the previous value. */
+  readonly faults?: readonly unknown[];
+  /** Lets the value wait for a minute. */
+  readonly isRoutine?: boolean;
+}

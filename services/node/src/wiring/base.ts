@@ -1,12 +1,10 @@
 /** What exists before all other parts of a node. */
 import type { ExceptionSwitch, FeatureList, Findings } from '@starling/features/node';
-import type { NodeMode } from './mode.js';
 import type { Platform } from './platform.js';
 import type { NodeResources } from './resources.js';
 
 export interface NodeBase extends NodeResources {
   readonly platform: Platform;
-  readonly mode: NodeMode;
   /** Only the search for wrong answers sets this switch. Without it, all exceptions of the logic of causes apply. */
   readonly exceptions?: ExceptionSwitch;
   /** Replaces the list of features. The search wraps each feature, to record the inputs of the logic of causes. */
