@@ -3,6 +3,7 @@ export const parts = [
   'quic',
   'delivery',
   'idle',
+  'uplink',
   'big-host',
   'requests',
   'series',
