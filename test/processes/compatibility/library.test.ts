@@ -22,6 +22,7 @@ let site: Site;
 let relay: RunningNode;
 let library: typeof Library;
 let reader: Program;
+let writer: Program;
 const networks: Library.Network[] = [];
 
 interface Program extends Library.Network {
@@ -80,7 +81,7 @@ describe.skipIf(reason !== '')(`Programs beside a node of ${lastRelease}${reason
   });
 
   it('the node shows a program as a healthy member, and keeps its last value for a program that starts later', async () => {
-    const writer = await start('writer');
+    writer = await start('writer');
     await expect.poll(() => stateAtRelay('writer'), poll).toBe('alive');
     const { peers } = (await relay.get<PeersResponse>('/v1/peers')) as PeersResponse;
     if (!hasQuic) expect(peers[0]?.tcpReason).toBe('no-quic');
@@ -102,8 +103,10 @@ describe.skipIf(reason !== '')(`Programs beside a node of ${lastRelease}${reason
       `${reader.listen} is taken by another process. Choose another with the option listen`,
     );
     await expect(startIn('writer', 'nowhere')).rejects.toThrow('The option listen is invalid');
+    const withSeeds = { dir: site.file('writer'), seeds: [] };
+    await expect(library.startNetwork(withSeeds)).rejects.toThrow('"seeds" is no option of startNetwork');
     const before = reader.members().find(({ name }) => name === 'writer');
-    const writer = await start('writer');
+    writer = await start('writer');
     expect(before).toMatchObject({ id: writer.id, labels: { 'starling.mode': 'library' } });
     await writer.publish('heat', Buffer.from('again'));
     await expect.poll(() => reader.seen.at(-1), poll).toBe('writer (alive): again');
@@ -124,9 +127,10 @@ describe.skipIf(reason !== '')(`Programs beside a node of ${lastRelease}${reason
     await expect.poll(certificate, poll).not.toBe(first);
   });
 
-  it('a program obeys a revocation, and confirms it to the command', async () => {
+  it('a program obeys a revocation and confirms it, and the revoked program learns why it is alone', async () => {
     expect(await site.starling(today, `revoke writer --dir operator --url ${relay.url}`)).not.toContain('too old');
     await expect.poll(() => namesAt(reader), poll).not.toContain('writer');
+    await expect.poll(() => writer.errors, poll).toEqual([expect.stringMatching(/reaches no other member.*revoked/)]);
   });
 
   it('"starling leave" retires a running program', async () => {

@@ -89,6 +89,7 @@ function joinFolder(host: HostFolder, invitation: CheckedInvitation, dir: string
   const hadJoined = host.has('node');
   const hasChanged = installInvitation(host, invitation, { group: null, defaults: {}, onNotice: print });
   print(`${host.path} has the files of ${invitation.name}. Run: ${commandName()} node --dir ${dir}`);
+  if (!host.has('gateway')) print('A program of your own can pass this folder to startNetwork instead.');
   if (hadJoined && hasChanged) print('If it runs already, restart it: its settings may have changed.');
   if (host.has('gateway'))
     print(`For the page: ${commandName()} gateway --dir ${dir}\nIts token is in ${host.tokenFile}.`);

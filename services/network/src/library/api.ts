@@ -6,8 +6,8 @@ export interface NetworkOptions {
   /** The address for gossip, UDP and TCP, such as `0.0.0.0:9740`. By default, `STARLING_LISTEN` in the folder's `node.env`. */
   readonly listen?: string | undefined;
   /**
-   * Gets what goes wrong while the network runs, such as an error of a listener, a seed that cannot be resolved, or the
-   * revocation of this member. The library writes no output, so these errors are lost without this option.
+   * Gets what goes wrong while the network runs, such as an error of a listener, or the reason why no other member can be
+   * reached. The library writes no output, so these errors are lost without this option.
    */
   readonly onError?: ((error: Error) => void) | undefined;
 }

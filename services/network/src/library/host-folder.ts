@@ -19,9 +19,14 @@ const definitions = { ...networkSettingDefinitions, ...operatorKeySettings };
 const otherVariables = /^STARLING_/;
 
 /** @throws StartError */
-export function readHostFolder({ dir, listen }: NetworkOptions): FolderSettings {
+export function readHostFolder({ dir, listen, onError: _, ...unknown }: NetworkOptions): FolderSettings {
   if (typeof dir !== 'string' || dir === '')
     throw new StartError('startNetwork needs the option dir: the folder that "starling join --dir" has written.');
+  const [unknownOption] = Object.keys(unknown);
+  if (unknownOption !== undefined)
+    throw new StartError(
+      `"${unknownOption}" is no option of startNetwork. Settings such as the seeds are in node.env.`,
+    );
   const address = listen === undefined ? null : readHostPort(String(listen));
   if (address?.ok === false) throw new StartError(`The option listen is invalid: ${address.reason}.`);
   const folder = resolve(dir);

@@ -1,10 +1,11 @@
 /** Runs the topics and the list of members for a program. The caller passes the key, the files, the clock and the sockets. */
 import { setImmediate } from 'node:timers/promises';
-import { type EngineEvent, modeLabel, topicsKind } from '@starling/gossip';
+import { modeLabel, topicsKind } from '@starling/gossip';
 import { TaskGroup } from '@starling/runtime';
 import { LocalMember, type MemberResources } from '../local-member.js';
 import { MemberList } from '../members/member-list.js';
 import type { Network } from './api.js';
+import { watchNetworkFaults } from './network-faults.js';
 import { followOperatorLists, operatorListKinds } from './operator-lists.js';
 import { OwnTopics } from './own-topics.js';
 import { Subscriptions } from './subscriptions.js';
@@ -29,6 +30,7 @@ export async function startProgram(resources: MemberResources, options: ProgramO
   const scheduler = new TaskGroup(resources.scheduler, (error) => onError(error as Error));
   const members = new MemberList((id) => member.engine.bundlesOf(id));
   const subscriptions = new Subscriptions({ members, scheduler, onError });
+  const reportFaults = watchNetworkFaults(clock.now(), onError);
   const member: LocalMember = new LocalMember(resources, {
     descriptor: { name: settings.name, version, labels: { ...settings.labels, [modeLabel]: 'library' } },
     understoodKinds: [topicsKind, ...operatorListKinds],
@@ -36,14 +38,11 @@ export async function startProgram(resources: MemberResources, options: ProgramO
     sample: () => [{ type: 'sampled', values: [] }],
     nodes: () => members.states().filter(({ id }) => id !== identity.nodeId && !members.isRetired(id)),
     replacedOrRemoved: () => [],
-    onEvent: (event) => {
+    onEvent: (event, now) => {
       members.onEvent(event);
       if (event.type === 'member-forgotten') subscriptions.forget(event.origin);
-      reportConflict(event, onError);
+      reportFaults(event, now);
     },
-  });
-  member.revoked.onChange(() => {
-    if (member.revoked.hasNode(identity.nodeId)) onError(new Error(revokedText));
   });
   const ownTopics = new OwnTopics({
     clock,
@@ -87,14 +86,4 @@ export async function startProgram(resources: MemberResources, options: ProgramO
     retire: () => member.driver.retireWithFarewell(),
     stop: () => (stopping ??= stop()),
   };
-}
-
-const revokedText =
-  'This member is revoked, and no other member accepts it. To return, it needs "starling leave" and a new invitation.';
-
-function reportConflict(event: EngineEvent, onError: ProgramOptions['onError']): void {
-  if (event.type === 'own-identity-conflict' && !event.repeated)
-    onError(
-      new Error('Another process has used the key of this member. The folder was copied, or restored from a backup.'),
-    );
 }
