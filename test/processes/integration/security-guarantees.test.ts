@@ -91,7 +91,9 @@ describe('Guarantee 1: Identity. A node keeps the key that names it', () => {
     const original = await network.start('original', [alpha.address], settings);
     const id = await original.id();
     const program = await network.prepare('copy', [alpha.address], settings);
-    cpSync(original.program.dataDir, program.dataDir, { recursive: true, filter: (path) => !path.includes('claim') });
+    // The running node may rename a temporary file during the copy.
+    const isLasting = (path: string) => !/claim|\.new$/.test(path);
+    cpSync(original.program.dataDir, program.dataDir, { recursive: true, filter: isLasting });
     const copy = network.run(program);
     await eventually(
       'both report the identity conflict',
