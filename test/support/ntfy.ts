@@ -7,7 +7,9 @@ const defaultPort = 9_099;
 
 /** Returns the command that serves ntfy on an address of its machine, with the messages in memory. */
 export function ntfyCommand(host: string, port: number = defaultPort): string[] {
-  return [findProgram('ntfy') ?? 'ntfy', 'serve', '--listen-http', `${host}:${port}`];
+  // A test polls from the sender's address, and would use up the 60 requests that ntfy allows a visitor at once.
+  const burst = ['--visitor-request-limit-burst', '10000'];
+  return [findProgram('ntfy') ?? 'ntfy', 'serve', '--listen-http', `${host}:${port}`, ...burst];
 }
 
 /** Returns the text that replaces `https://ntfy.sh` in a guide. */
