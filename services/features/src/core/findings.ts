@@ -294,7 +294,7 @@ export class Findings {
     this.log.update(problems, now);
     this.#graph = graph;
     this.foundCount = found.length;
-    // The searches let features publish, and whoever reacts to such a record must see its findings.
+    // Features may publish during the searches, and a listener of such a record must be able to compute new findings.
     this.#isComputing = false;
     this.#causeSearch.update(findings, graph, view.asOf.node);
     this.#harmSearch.update(reviewed, graph, this.exceptions);
