@@ -38,11 +38,16 @@ function browse(address, page, place) {
     rejectUnauthorized: false,
     signal: AbortSignal.timeout(10_000),
   };
-  new Promise((resolve) => {
-    const onResponse = (response) => response.resume().on('close', () => resolve(response.statusCode));
-    const request = (url.startsWith('https:') ? https : http).request(new URL(path, url), options, onResponse);
-    request.on('error', () => resolve(0)).end(form);
-  }).then((status) => print({ atMs, ...place, status, durationMs: Date.now() - atMs }));
+  const send = (target) =>
+    new Promise((resolve) => {
+      const onResponse = (response) =>
+        response.resume().on('close', () => resolve({ status: response.statusCode, next: response.headers.location }));
+      const request = (url.startsWith('https:') ? https : http).request(new URL(target, url), options, onResponse);
+      request.on('error', () => resolve({ status: 0 })).end(form);
+    });
+  send(path)
+    .then((answer) => (page.followsRedirect && /^\/\w/.test(answer.next ?? '') ? send(answer.next) : answer))
+    .then(({ status }) => print({ atMs, ...place, status, durationMs: Date.now() - atMs }));
   setTimeout(browse, ((0.5 + Math.random()) * 60_000) / perMinute, address, page, place);
 }
 

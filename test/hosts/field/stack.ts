@@ -24,6 +24,8 @@ export interface Page {
   readonly form?: string;
   /** The media type of the form. By default, the form is URL-encoded. */
   readonly contentType?: string;
+  /** If true, visitors follow one redirect to another path of the site. */
+  readonly followsRedirect?: boolean;
   readonly perMinute: number;
 }
 

@@ -4,7 +4,8 @@
  * https://github.com/danluu/post-mortems, whose original was not read.
  */
 import { defineStack, hostPackages } from './define-stack.js';
-import { recordsRows, talkRows } from './fourth-blind-cases.js';
+import * as fifth from './fifth-blind-cases.js';
+import * as fourth from './fourth-blind-cases.js';
 import { control, type Page } from './stack.js';
 
 const times = { learningMs: 330_000, observedMs: 300_000 };
@@ -32,11 +33,12 @@ export const records = defineStack({
   packages: imagePackages,
   site: String.raw`\b(?:site|records)-#\b|\b10\.96\.0\.1##\b`,
   frontPage: String.raw`\b(?:site-#|records-#\.test|front\.records-#(?:\.svc[\w.]*)?:80|records-#/front:80)\b`,
-  pagesOf: () => [
+  pagesOf: (siteShape) => [
     { path: `${collection('news')}/welcome`, perMinute: 60 },
     { path: `${collection('notes')}?_limit=5`, perMinute: 21 },
     jsonPost(collection('notes'), { data: { text: 'A short note.' } }, 14),
     jsonPost(collection('drafts'), { data: { text: 'A longer draft. '.repeat(280) } }, 10),
+    ...(siteShape === 'with-offer' ? [{ path: `${collection('news')}/offer`, perMinute: 15 }] : []),
   ],
   rows: {
     [control]: { shape: withDump },
@@ -92,7 +94,8 @@ export const records = defineStack({
     // The public Service targets a port name that the router lacks.
     // Report: https://github.com/goauthentik/helm/pull/104
     'public-port-mismatch': { shape, group: 'before-router', cause: String.raw`\btraefik/records-#\b` },
-    ...recordsRows,
+    ...fourth.recordsRows,
+    ...fifth.recordsRows,
   },
 });
 
@@ -110,7 +113,7 @@ export const talk = defineStack({
   frontPage: String.raw`\bsite-#\b|:80##\b`,
   pagesOf: () => [
     { path: '?uri=/news&limit=5', perMinute: 60 },
-    { path: 'js/embed.min.js', perMinute: 25 },
+    { path: 'js/embed.min.js', perMinute: 25, followsRedirect: true },
     jsonPost('count', ['/welcome', '/news'], 25),
     jsonPost('new?uri=/news', { title: 'News', text: 'Thanks for the *article*.' }, 10),
   ],
@@ -156,6 +159,7 @@ export const talk = defineStack({
     // A firewall rule drops connections from outside to the published port.
     // Summary: Stack Overflow, August 2014
     'public-port-dropped': { shape, group: 'before-router', cause: String.raw`${inProject('proxy')}|\bport 80##\b` },
-    ...talkRows,
+    ...fourth.talkRows,
+    ...fifth.talkRows,
   },
 });
