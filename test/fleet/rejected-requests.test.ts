@@ -110,10 +110,69 @@ it('on Kubernetes, only the rollout of a workload on the path makes redirects a 
   );
 });
 
+async function startCluster() {
+  const cluster = await MadeUpCluster.start({ settings, warmUp: '10s' }, (prepared) => {
+    prepared.deploy(controller, 1, { calls: [] });
+    prepared.ingress.sites.set('shop.example', { service: 'shop/web', annotations: {} });
+    prepared.deploy('shop/web', 1, { calls: [] });
+  });
+  const visitors = ControllerCounts.of(cluster).addVisitors('shop.example', { perSecond: 4 });
+  await expectTexts(cluster.fleet, '5m');
+  return { cluster, visitors };
+}
+
+it.each([
+  ['shop.example', false],
+  ['the router ingress/traefik', true],
+])('a rollout that moves the controller and rejects requests to %s is a warning', async (name, isBrokenAtRouter) => {
+  const { cluster, visitors } = await startCluster();
+  cluster.workload(controller).firstMachine = 1;
+  cluster.edit(controller, { manager: 'helm', env: { LIMIT: '1' } });
+  await cluster.fleet.run('10s');
+  Object.assign(visitors, { brokenShare: 0.3, brokenStatus: 429, isBrokenAtRouter });
+  const text = new RegExp(`^Warning: requests to ${name} are rejected[^]*ingress/traefik was rolled out`);
+  await expectTexts(cluster.fleet, '5m', text);
+});
+
+it('an edited Ingress after which the controller redirects visitors by itself is a warning', async () => {
+  const { cluster, visitors } = await startCluster();
+  cluster.ingress.sites.set('shop.example', { service: 'shop/web', annotations: { middlewares: 'login' } });
+  Object.assign(visitors, { brokenShare: 0.3, brokenStatus: 302, isBrokenAtRouter: true });
+  await expectTexts(
+    cluster.fleet,
+    '4m',
+    /^Warning: requests to the router .* redirected[^]*Ingress shop\/web was changed/,
+  );
+});
+
 it.each([
   ['backend', /^Warning: requests to shop\/web on nas are rejected: 2\d % [^]*shop\/\w+ was rolled out[^]*\nWay back/],
   ['frontend', /^Warning: requests to the router shop\/proxy on nas are rejected: 2\d % [^]*shop\/\w+ was rolled out/],
 ])("with Compose, a deployment after which HAProxy's %s rejects visitors is a warning", async (rejecter, text) => {
+  const { fleet, engine, reject } = await startCompose(rejecter);
+  engine.play();
+  await fleet.run('1m');
+  reject();
+  await expectTexts(fleet, '4m', text);
+});
+
+it.each([
+  ['restarted', /shop\/proxy was restarted/],
+  ['edited', /\/srv\/proxy\/haproxy\.cfg was changed/],
+])('with Compose, rejections after HAProxy was %s are a warning', async (act, text) => {
+  const { fleet, engine, reject } = await startCompose('frontend');
+  if (act === 'edited') fleet.machine('nas').editFile('/srv/proxy/haproxy.cfg');
+  else {
+    const start = engine.stop('proxy');
+    await fleet.run('2s');
+    start();
+  }
+  reject();
+  await expectTexts(fleet, '4m', text);
+});
+
+/** @param rejecter the side of HAProxy that counts the rejections */
+async function startCompose(rejecter: string) {
   let engine!: RecordedEngine;
   const prepare = (machine: Machine): void => {
     engine = new RecordedEngine(machine, 'deploy');
@@ -140,8 +199,5 @@ it.each([
     [lineOf('frontend', '2xx'), lineOf('frontend', '4xx'), lineOf('backend', '2xx'), lineOf(rejecter, '4xx')].join(''),
   );
   await expectTexts(fleet, '5m');
-  engine.play();
-  await fleet.run('1m');
-  rejectedPerSecond = 1;
-  await expectTexts(fleet, '4m', text);
-});
+  return { fleet, engine, reject: () => (rejectedPerSecond = 1) };
+}

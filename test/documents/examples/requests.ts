@@ -30,8 +30,13 @@ export function findingsOfRequests(names: Names): Finding[] {
   };
   const findRise = (sign: RiseSign): Finding[] => {
     const times = { calmSinceMs: 0, sinceMs, untilMs: nowMs };
-    const rise = { sign, state: 'open', ...times, requests: 455, bad: 112, usual: 0.012 } as const;
-    const findings = find('failed', 0, { alarm: null, rise }, rejectionFindings);
+    const rise = { sign, state: 'open', ...times, requests: 455, bad: 112 } as const;
+    const findings = find(
+      'failed',
+      0,
+      { alarm: null, rise, usualOfRises: { rejected: 0.012, redirected: 0.012 } },
+      rejectionFindings,
+    );
     return findings.map((finding) => withoutQuietReason(finding, 'no-change-before'));
   };
   return [

@@ -37,11 +37,13 @@ export class ControllerCounts {
         (site) => Number(!network.answers(serviceOf(site))),
         (site, answers) => {
           const ready = this.#pods.filter(({ isReady }) => isReady);
-          for (const [index, pod] of ready.entries())
-            this.#metricsOf(pod).count(
-              this.#hasServer(site) ? ingress.counterOf(site) : null,
-              answers.filter((_, position) => position % ready.length === index),
-            );
+          const { isBrokenAtRouter, brokenStatus } = this.traffic.get(site) ?? {};
+          const counter = this.#hasServer(site) ? ingress.counterOf(site) : null;
+          for (const [position, answer] of answers.entries()) {
+            const pod = ready[position % ready.length];
+            const isOwn = isBrokenAtRouter === true && answer.status === brokenStatus;
+            if (pod !== undefined) this.#metricsOf(pod).count(isOwn ? null : counter, [answer]);
+          }
         },
       );
     this.traffic.set(host, traffic);

@@ -11,6 +11,8 @@ export interface SiteTraffic {
   brokenShare?: number;
   /** The status of these requests. The default is 500. */
   brokenStatus?: number;
+  /** True if the controller of a cluster gives that status by itself, as a middleware does. */
+  isBrokenAtRouter?: boolean;
   /** The share of the requests that take 4 s. */
   slowShare?: number;
   /** The uploads or long polls a second, which come on top of the other requests and take 30 s. */

@@ -5,7 +5,7 @@
 import { type CheckInfo, formatCount, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { maxEntranceNameBytes, maxListedEntrances } from './entrances/record.js';
-import { codecOf, field } from './fields.js';
+import { codecOf, type Field, field } from './fields.js';
 import type { FinderView } from './finder-view.js';
 import type { RecordKind } from './record-kind.js';
 import { firstItemsOf } from './shrinking.js';
@@ -37,6 +37,7 @@ export interface Alarm {
 /** The answers that are harm only after a change: a status from 400 to 498, and a status from 300 to 399. */
 export const riseSigns = ['rejected', 'redirected'] as const;
 export type RiseSign = (typeof riseSigns)[number];
+export type RiseShares = Readonly<Record<RiseSign, number>>;
 
 /** A rise that has lasted for this time is `accepted` as the usual share. */
 export const riseAcceptedAfterMs = 3_600_000;
@@ -52,8 +53,6 @@ export interface Rise {
   readonly untilMs: number;
   readonly requests: number;
   readonly bad: number;
-  /** The usual share of such answers. */
-  readonly usual: number;
 }
 
 /** What one counter of a router says. A counter stands for a site, for a backend, or for several sites that share a log. */
@@ -83,13 +82,15 @@ export interface CountedRequests {
   readonly servedUntilMs?: number;
   /** The Unix time at which the last bad step of an open or just ended alarm has ended. The alarm's counts end there too. */
   readonly harmUntilMs?: number;
-  /** An open or just ended rise. Releases up to 0.8.0 lack this field and the next. */
+  /** An open or just ended rise. Releases up to 0.8.0 lack this field and the following fields. */
   readonly rise?: Rise;
+  /** The usual shares of client errors and redirects, once the counter has learned both. */
+  readonly usualOfRises?: RiseShares;
   /** True for the counter of the answers that a router has given by itself. */
   readonly isOfRouter?: boolean;
 }
 
-type AddedField = 'servedSinceMs' | 'servedUntilMs' | 'harmUntilMs' | 'rise' | 'isOfRouter';
+type AddedField = 'servedSinceMs' | 'servedUntilMs' | 'harmUntilMs' | 'rise' | 'usualOfRises' | 'isOfRouter';
 
 export interface RequestCounts {
   /** A Unix time by the node's clock. */
@@ -119,23 +120,15 @@ const alarmField = field.object<Alarm>({
   requests: field.integer(),
   bad: field.integer(),
 });
-const riseField = field.mapped<Rise | '', readonly Rise[]>(
-  field.list(
-    field.object<Rise>({
-      sign: field.oneOf(riseSigns, 'rejected'),
-      state: field.oneOf(riseStates, 'ended'),
-      calmSinceMs: field.time,
-      sinceMs: field.time,
-      untilMs: field.time,
-      requests: field.integer(),
-      bad: field.integer(),
-      usual: shareField,
-    }),
-    1,
-  ),
-  (rise) => (rise === '' ? [] : [rise]),
-  ([rise]) => rise ?? '',
-);
+const riseField = field.object<Rise>({
+  sign: field.oneOf(riseSigns, 'rejected'),
+  state: field.oneOf(riseStates, 'ended'),
+  calmSinceMs: field.time,
+  sinceMs: field.time,
+  untilMs: field.time,
+  requests: field.integer(),
+  bad: field.integer(),
+});
 const counterField = field.object<Omit<CountedRequests, AddedField>>({
   name: nameField,
   sites: field.list(nameField, maxListedEntrances),
@@ -149,12 +142,17 @@ const counterField = field.object<Omit<CountedRequests, AddedField>>({
   meanMs: field.integer(86_400_000),
   slowAfterMs: field.integer(86_400_000),
   usual: field.object<Record<Sign, number>>({ failed: shareField, left: shareField, slow: shareField }),
-  alarm: field.mapped<Alarm | null, readonly Alarm[]>(
-    field.list(alarmField, 1),
-    (alarm) => (alarm === null ? [] : [alarm]),
-    ([alarm]) => alarm ?? null,
-  ),
+  alarm: optional(alarmField, null),
 });
+
+/** Writes a value that may be absent as a list of at most one item. */
+function optional<Value, Absent>(item: Field<Value>, absent: Absent): Field<Value | Absent> {
+  return field.mapped<Value | Absent, readonly Value[]>(
+    field.list(item, 1),
+    (value) => (value === absent ? [] : [value as Value]),
+    ([value]) => value ?? absent,
+  );
+}
 
 const countersField = field.extendedList<CountedRequests, AddedField>(
   counterField,
@@ -163,10 +161,14 @@ const countersField = field.extendedList<CountedRequests, AddedField>(
     servedSinceMs: [field.time, 0],
     servedUntilMs: [field.time, 0],
     harmUntilMs: [field.time, 0],
-    rise: [riseField, ''],
+    rise: [optional(riseField, '' as const), ''],
+    usualOfRises: [
+      optional(field.object<RiseShares>({ rejected: shareField, redirected: shareField }), '' as const),
+      '',
+    ],
     isOfRouter: [field.boolean, false],
   },
-  ['rise', 'isOfRouter'],
+  ['rise', 'usualOfRises', 'isOfRouter'],
 );
 
 export const requestCountsKind: RecordKind<RequestCounts> = {

@@ -270,6 +270,7 @@ export class CounterJudge {
   describe(nowMs: number): Omit<CountedRequests, 'name' | 'sites' | 'unit' | 'slowAfterMs'> {
     const { requests, failed, timed, slow, durationMs } = sumOfSteps(this.#window);
     const rise = this.rejections.riseAt(nowMs);
+    const usualOfRises = this.rejections.usualShares;
     const usualOf = (sign: Sign): number => shareOf(this.#evidence[sign].usual);
     return {
       state: this.#stateAt(nowMs),
@@ -282,6 +283,7 @@ export class CounterJudge {
       usual: { failed: usualOf('failed'), left: usualOf('left'), slow: usualOf('slow') },
       alarm: this.alarm,
       ...(rise && { rise }),
+      ...(usualOfRises && { usualOfRises }),
       ...((this.alarm !== null || this.hasJustEnded(nowMs)) && { harmUntilMs: this.#harmUntilMs }),
     };
   }

@@ -47,6 +47,11 @@ function httpOutcome(status: string | undefined): Outcome | null {
   return status.startsWith('5') ? 'failed' : 'rejected';
 }
 
+/** Leaves out server errors, since a router may answer 503 to every stranger. The backends count the failures of the sites. */
+function outcomeAtEntry(status: string | undefined): Outcome | null {
+  return status?.startsWith('5') === true ? null : httpOutcome(status);
+}
+
 /**
  * The statuses 4, 13, 14 and 15 are a timeout, an internal error, an unavailable server and lost data. Traefik writes 2
  * (unknown) whenever the status comes in a trailer, so 2 is neither a good answer nor a failure.
@@ -124,6 +129,14 @@ export const metricFormats: readonly MetricFormat[] = [
       ['', '-'].includes(service) ? null : { backend: `${namespace}/${service}` },
   },
   {
+    prefix: 'nginx_ingress_controller_',
+    roles: { requests: 'answers' },
+    unitMs: 1_000,
+    // A request that matches no path of an Ingress has no Service, and gets the 404 of the default backend.
+    outcomeOf: ({ status }) => outcomeAtEntry(status),
+    targetOf: () => ({ isOfRouter: true }),
+  },
+  {
     prefix: 'envoy_',
     roles: {
       cluster_upstream_rq_xx: 'answers',
@@ -164,8 +177,7 @@ export const metricFormats: readonly MetricFormat[] = [
     prefix: 'haproxy_frontend_',
     roles: { http_responses_total: 'answers' },
     unitMs: 1_000,
-    // A frontend answers 503 to every stranger who names an unknown host, and the backends count the failures of the sites.
-    outcomeOf: ({ code }) => (code === '5xx' ? null : httpOutcome(code)),
+    outcomeOf: ({ code }) => outcomeAtEntry(code),
     targetOf: () => ({ isOfRouter: true }),
   },
 ];

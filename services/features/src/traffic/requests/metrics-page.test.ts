@@ -154,6 +154,7 @@ it.each([
     'nginx_ingress_controller_request_duration_seconds_count{namespace="a",service="b",status="STATUS"}',
     false,
   ],
+  ["ingress-nginx's default backend", 'nginx_ingress_controller_requests{service="",status="STATUS"}', true],
   ['Envoy', 'envoy_cluster_upstream_rq_xx{envoy_response_code_class="CLASS",envoy_cluster_name="shop"}', false],
   [
     "Envoy's listener",

@@ -103,6 +103,7 @@ export class OwnCounters {
       }
       const inherited = router.isPod ? step.usualOf?.(attribution.name) : undefined;
       const judge = known?.judge ?? (inherited ? CounterJudge.inheriting(inherited.usual) : new CounterJudge());
+      if (inherited !== undefined) judge.rejections.inherit(inherited.usual);
       const { name, sites } = known !== undefined && keepsSites(known, attribution, step.sites) ? known : attribution;
       const isHeld = mustHold(router, counter, sites);
       if (isHeld) this.heldNames.push(name);
@@ -153,7 +154,9 @@ export class OwnCounters {
   describe(nowMs: number): RequestCounts {
     const ranked = this.all.flatMap(({ judge, servedSinceMs = 0, servedUntilMs = 0, ...counter }) => {
       const rank = judge.alarm !== null ? 0 : judge.hasJustEnded(nowMs) || judge.rejections.riseAt(nowMs) ? 1 : 2;
-      if (rank === 2 && (counter.sites.length === 0 || nowMs - judge.countedAtMs > unmeasuredAfterMs)) return [];
+      // The next pod of a controller inherits the usual shares of the router's own answers.
+      const isNeeded = counter.sites.length > 0 || (counter.isOfRouter === true && counter.unit === '');
+      if (rank === 2 && (!isNeeded || nowMs - judge.countedAtMs > unmeasuredAfterMs)) return [];
       const served = rank === 0 && servedSinceMs > 0 && { servedSinceMs, servedUntilMs };
       return { rank, counter: { ...counter, ...served, ...judge.describe(nowMs) } satisfies CountedRequests };
     });

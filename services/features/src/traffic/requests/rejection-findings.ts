@@ -8,6 +8,7 @@ import { type GraphPart, type Subject, type SubjectId, subjectId } from '../../c
 import type { FinderView, FindingDraft } from '../../core/finder.js';
 import { quietIf } from '../../core/quiet.js';
 import { derived } from '../../records/derived.js';
+import { agreedEntrances } from '../../records/entrances/agreed.js';
 import {
   formatShare,
   type PlacedCounter,
@@ -18,6 +19,7 @@ import {
   stepMs,
   sumOf,
 } from '../../records/request-counts.js';
+import { controllerPathOf } from '../entrances/entrance-findings.js';
 import { commonFieldsOf, isOnlyShown, maxFindings, subjectsBelow } from './findings.js';
 
 type Risen = PlacedCounter & { readonly rise: Rise };
@@ -41,13 +43,13 @@ export function rejectionFindings(view: FinderView): FindingDraft[] {
 }
 
 function findingOf(group: Group, view: FinderView): FindingDraft {
-  const [{ name, rise: first }] = group;
+  const [{ name, rise: first, usualOfRises }] = group;
   const alike = group.filter(({ rise }) => rise.sign === first.sign);
   const requests = sumOf(alike, ({ rise }) => rise.requests);
   const bad = sumOf(alike, ({ rise }) => Math.min(rise.bad, rise.requests));
   const status = statuses[first.sign];
   const share = formatShare(requests === 0 ? 0 : bad / requests);
-  const figures = `(${formatCount(bad)} of ${formatCount(requests)}; usually ${formatShare(first.usual)})`;
+  const figures = `(${formatCount(bad)} of ${formatCount(requests)}; usually ${formatShare(usualOfRises?.[first.sign] ?? 0)})`;
   const { subject, title, evidence } = commonFieldsOf(group, view);
   return {
     subject,
@@ -97,11 +99,17 @@ export function withRejections(part: GraphPart, view: FinderView): GraphPart {
   };
 }
 
-/** A router does not say which site got the router's own answers, so the routes of all its sites lie on the path. */
+/**
+ * A router does not say which site got the router's own answers, so the routes of all its sites lie on the path. A site of a
+ * cluster needs only its backend while its probe passes, but a change of its controller can reject visitors too.
+ */
 function pathOf(group: Group, view: FinderView): SubjectId[] {
-  if (group[0].isOfRouter !== true) return subjectsBelow(group, view);
   const ofRouter = placedCounters(view).filter(({ node, unit }) =>
-    group.some((router) => router.node === node && router.unit === unit),
+    group.some((risen) => risen.isOfRouter === true && risen.node === node && risen.unit === unit),
   );
-  return [...new Set([...subjectsBelow(group, view), ...subjectsBelow(ofRouter, view)])];
+  const sites = new Set([...group, ...ofRouter].flatMap((counter) => counter.sites));
+  const controllers = agreedEntrances(view)
+    .shown.filter(({ name, facts }) => facts.controller !== '' && sites.has(name))
+    .map(controllerPathOf);
+  return [...new Set([...subjectsBelow(group, view), ...controllers, ...subjectsBelow(ofRouter, view)])];
 }

@@ -37,9 +37,9 @@ it('a probe that fails during the restart of a release does not move the start o
 it('a rise follows all fields that release 0.8.0 reads, and changes none of them', () => {
   const { run, describe } = startJudge();
   run(5, { redirected: 30 });
-  const { rise, ...rest } = { name: 'shop', sites: ['shop'], unit: '', slowAfterMs: 0, ...describe() };
+  const { rise, usualOfRises, ...rest } = { name: 'shop', sites: ['shop'], unit: '', slowAfterMs: 0, ...describe() };
   expect({ rise, ...rest }).toMatchObject({ rise: { sign: 'redirected' }, alarm: null, state: 'usual' });
-  const record = { atMs: 0, counters: [{ ...rest, ...(rise && { rise }) }] };
+  const record = { atMs: 0, counters: [{ ...rest, ...(rise && usualOfRises && { rise, usualOfRises }) }] };
   const payload = requestCountsKind.encode(record);
   // The last byte is the count of the empty list of rises.
   const released = requestCountsKind.encode({ atMs: 0, counters: [rest] }).slice(0, -1);

@@ -3,7 +3,13 @@
  * on every site, so a rise sends a message only if it begins with a change (rejection-findings.ts). A release may also redirect
  * on purpose, so a share that has lasted for an hour becomes the usual share.
  */
-import { type Rise, riseAcceptedAfterMs, type RiseSign, riseSigns } from '../../records/request-counts.js';
+import {
+  type Rise,
+  riseAcceptedAfterMs,
+  type RiseShares,
+  type RiseSign,
+  riseSigns,
+} from '../../records/request-counts.js';
 import type { Counts } from './counts.js';
 import {
   type EvidenceState,
@@ -45,11 +51,26 @@ export class RejectionWatch {
     return { ...this.#evidence, calmSinceMs: this.#calmSinceMs };
   }
 
+  /** Undefined while the counter is learning. */
+  get usualShares(): RiseShares | undefined {
+    const { rejected, redirected } = this.#evidence;
+    if (isLearning(rejected) && isLearning(redirected)) return undefined;
+    return { rejected: shareOf(rejected.usual), redirected: shareOf(redirected.usual) };
+  }
+
+  /** A change can bring a new counter for a known site, such as a new pod of the router. That counter must not learn the fault. */
+  inherit(shares: Partial<RiseShares>): void {
+    const requests = 10 * learningRequests;
+    for (const sign of riseSigns)
+      if (shares[sign] !== undefined && isLearning(this.#evidence[sign]))
+        this.#evidence[sign] = withLearned(noEvidence, { requests, bad: requests * shares[sign] });
+  }
+
   get openRise(): Rise | undefined {
     const sign = riseSigns.find((candidate) => this.#evidence[candidate].isOpen);
     if (sign === undefined) return undefined;
-    const { sinceMs, usual, run, harm = { ...run, untilMs: sinceMs } } = this.#evidence[sign];
-    return { sign, state: 'open', calmSinceMs: this.#calmSinceMs, sinceMs, usual: shareOf(usual), ...harm };
+    const { sinceMs, run, harm = { ...run, untilMs: sinceMs } } = this.#evidence[sign];
+    return { sign, state: 'open', calmSinceMs: this.#calmSinceMs, sinceMs, ...harm };
   }
 
   /** Returns the open rise, or else a rise that has just ended. */
@@ -76,12 +97,15 @@ export class RejectionWatch {
   }
 
   #next(known: EvidenceState, tally: EvidenceStep): EvidenceState {
-    if (!known.isOpen && known.usual.requests < learningRequests)
-      return this.#failingSteps > 0 ? known : withLearned(known, tally);
+    if (isLearning(known)) return this.#failingSteps > 0 ? known : withLearned(known, tally);
     const next = withStep(known, tally, Math.max(floor, shareOf(known.usual)));
     const isReported = this.#failingSteps > (next.isOpen ? 0 : restartSteps);
     return isReported && !known.isOpen ? withoutRun(known) : next;
   }
+}
+
+function isLearning({ isOpen, usual }: EvidenceState): boolean {
+  return !isOpen && usual.requests < learningRequests;
 }
 
 function tallyOf(sign: RiseSign, counts: Counts, endMs: number): EvidenceStep {

@@ -6,9 +6,9 @@ import type { FeatureContext } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { openUsualValues, type UsualValue } from '../../core/replicated/usual-values.js';
 import { type StateDeclaration, stored } from '../../core/state.js';
-import { type CountedRequests, requestCountsKind } from '../../records/request-counts.js';
+import { type CountedRequests, requestCountsKind, type RiseShares } from '../../records/request-counts.js';
 
-export type UsualShares = UsualValue<CountedRequests['usual']>;
+export type UsualShares = UsualValue<CountedRequests['usual'] & Partial<RiseShares>>;
 
 /** Returns what any node of the cluster has learned about the counter of a name. */
 export type UsualOf = (name: string) => UsualShares | undefined;
@@ -22,7 +22,7 @@ export const usualSharesFile: StateDeclaration<readonly UsualShares[]> = {
   schema: stored.list(
     stored.object({
       name: stored.text,
-      usual: stored.object({ failed: share, left: share, slow: share }),
+      usual: stored.object({ failed: share, left: share, slow: share }, { rejected: share, redirected: share }),
       atMs: stored.time,
     }),
   ),
@@ -33,7 +33,9 @@ export function openUsualShares(context: FeatureContext & Needs<'handOver'>, sco
     file: usualSharesFile,
     kind: requestCountsKind,
     valuesOf: ({ counters, atMs }) =>
-      counters.filter(hasLearnedInPod).map(({ name, usual }) => ({ name, usual, atMs })),
+      counters
+        .filter(hasLearnedInPod)
+        .map(({ name, usual, usualOfRises }) => ({ name, usual: { ...usual, ...usualOfRises }, atMs })),
     rankOf: ({ failed }) => failed,
   });
 }
