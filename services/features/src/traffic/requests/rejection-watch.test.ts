@@ -34,6 +34,15 @@ it('a probe that fails during the restart of a release does not move the start o
   expect(describe().rise).toMatchObject({ calmSinceMs: stepMs, sinceMs: 11 * stepMs, requests: 500, bad: 150 });
 });
 
+it('a probe that fails once just before the rise is proven does not move the start of the rise', () => {
+  const { run, describe } = startJudge();
+  run(4, { rejected: 30 });
+  run(1, { rejected: 30 }, true);
+  expect(describe().rise).toBeUndefined();
+  run(5, { rejected: 30 });
+  expect(describe().rise).toMatchObject({ sinceMs: 11 * stepMs });
+});
+
 it('a rise follows all fields that release 0.8.0 reads, and changes none of them', () => {
   const { run, describe } = startJudge();
   run(5, { redirected: 30 });

@@ -99,8 +99,9 @@ export class RejectionWatch {
   #next(known: EvidenceState, tally: EvidenceStep): EvidenceState {
     if (isLearning(known)) return this.#failingSteps > 0 ? known : withLearned(known, tally);
     const next = withStep(known, tally, Math.max(floor, shareOf(known.usual)));
-    const isReported = this.#failingSteps > (next.isOpen ? 0 : restartSteps);
-    return isReported && !known.isOpen ? withoutRun(known) : next;
+    if (known.isOpen || this.#failingSteps === 0) return next;
+    // A probe can get one of the rejections by chance, so the rise waits for the next probe, and keeps its start.
+    return this.#failingSteps > restartSteps ? withoutRun(known) : next.isOpen ? known : next;
   }
 }
 
