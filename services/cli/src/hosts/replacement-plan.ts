@@ -24,7 +24,7 @@ export interface NetworkAnswer {
 
 export interface ReplacementPlan {
   /** The hosts that get the new root, each with its node if the network lists one. */
-  readonly hosts: readonly (KnownHost & { readonly node: KeyedNode | undefined })[];
+  readonly hosts: readonly (KnownHost & { readonly node: KeyedNode | undefined; readonly wasRevoked: boolean })[];
   /** The nodes that get no invitation, and stay expected. */
   readonly leftOut: readonly KeyedNode[];
   /** The nodes that the operator has named in `--without`. */
@@ -75,10 +75,9 @@ export function planReplacement(
     return revoked.some((one) => one.key === newest?.key || (one.name === name && isOfLaterKey(one)));
   };
   const hosts = new Map(known.flatMap((host) => (isExpelled(host.name) ? [] : [[host.name, host] as const])));
+  // A typed name is the operator's decision, so that host is invited even if it was revoked.
   for (const host of parseTypedHosts(typed.hosts)) {
     const { name, destination } = host;
-    if (isExpelled(name) && !nodes.some((node) => node.name === name))
-      throw new CommandError(`${name} was revoked. To return, it needs "${commandName()} leave" and a new invitation.`);
     const own = known.find((one) => one.name === name) ?? host;
     hosts.set(name, { ...own, destination: destination ?? own.destination });
   }
@@ -96,7 +95,7 @@ export function planReplacement(
     return [...named];
   });
   const planned = [...hosts.values()]
-    .map((host) => ({ ...host, node: nodeOf(host.name) }))
+    .map((host) => ({ ...host, node: nodeOf(host.name), wasRevoked: isExpelled(host.name) }))
     .filter(({ node }) => node === undefined || !dismissed.includes(node));
   const covered = new Set([...planned.map(({ node }) => node), ...dismissed]);
   return {
@@ -116,10 +115,11 @@ export function leftOutNamesOf({ hosts, leftOut, dismissed }: ReplacementPlan, r
 export function describePlan({ hosts, leftOut, dismissed }: ReplacementPlan, isCompared: boolean): string {
   const section = (title: string, lines: readonly string[]): string =>
     lines.length === 0 ? '' : `${title}\n${lines.map((line) => `  ${line}\n`).join('')}`;
-  const hostLines = hosts.map(({ name, node, destination }) => {
+  const hostLines = hosts.map(({ name, node, destination, wasRevoked }) => {
     const state = node === undefined ? 'not in the network' : describeNode(node, name);
     const route = destination === undefined ? 'by an invitation file' : `by ssh to ${destination}`;
-    return `${name}: ${isCompared ? `${state}, ` : ''}${route}`;
+    const warning = `. ${name} was revoked: a revoked node stays rejected, and must run "${commandName()} leave" before it joins`;
+    return `${name}: ${isCompared ? `${state}, ` : ''}${route}${wasRevoked && node === undefined ? warning : ''}`;
   });
   const nodeLine = (node: KeyedNode): string => `${printable(node.name)}: ${describeNode(node, node.name)}`;
   return [
