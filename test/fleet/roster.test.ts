@@ -98,6 +98,34 @@ story(
 );
 
 story(
+  'a sender that returns under the old root names the root as the reason why it is alone',
+  { machines: hosts(3, () => ({ isSender: true })) },
+  async ({ fleet, expectMessages }) => {
+    fleet.takeTexts();
+    fleet.machine('host-3').cutPower();
+    await expectMessages([/host-3 is missing/]);
+    await installNewRoot(fleet, 'host-1', 'host-2');
+    fleet.machine('host-3').boot();
+    await expectMessages([/^Critical: host-3 is cut off: .* If the root was replaced/]);
+    await installNewRoot(fleet, 'host-3');
+    await fleet.run('2m');
+    console.log(fleet.takeTexts());
+  },
+);
+
+story(
+  'a seed that was left under the old root does not explain why a node has lost its other peer',
+  { machines: hosts(3) },
+  async ({ fleet }) => {
+    await installNewRoot(fleet, 'host-2', 'host-3');
+    await fleet.run('90s');
+    fleet.machine('host-3').cutPower();
+    await fleet.run('1m');
+    expect(fleet.sentences('host-2')).toContain('host-3 is unreachable from host-2');
+  },
+);
+
+story(
   'the warnings that a host has last published about its certificates end when its root is replaced',
   { machines: twoSenders(3) },
   async ({ fleet }) => {

@@ -21,6 +21,7 @@ const latencyMs = 1;
 /** A dead path is noticed 3.4 s after an unanswered PING, which is sent at least every 2.7 s (PROTOCOL 2.5). */
 const unansweredMs = 3_400;
 const keepAliveMs = 2_700;
+const unknownAuthority = 'refused here: TLS alert 48, certificate of an unknown authority';
 
 /** One end of a connection. */
 interface End {
@@ -70,6 +71,8 @@ export class FleetTransport implements Transport {
     const attempt = (waitedMs: number): void => {
       if (!this.#isOpen) return;
       const peer = this.#findDiallable(address)?.node.transport;
+      if (peer !== undefined && !this.#trusts(peer) && this.#pathLossTo(peer) < 1)
+        return this.#listener.onDialFailed(id, address, unknownAuthority);
       if (peer !== undefined && this.#machine.network.random() >= this.#lossTo(peer))
         return this.#connect(id, peer, address);
       if (waitedMs >= transportLimits.handshakeMs)
@@ -190,14 +193,20 @@ export class FleetTransport implements Transport {
 
   /** Returns the share of packets to the peer that get no answer. The kernel answers also for a paused process. */
   #lossTo(peer: FleetTransport, isAnsweredByKernel = false): number {
+    return this.#trusts(peer) && peer.#trusts(this) ? this.#pathLossTo(peer, isAnsweredByKernel) : 1;
+  }
+
+  #trusts(peer: FleetTransport): boolean {
+    return this.#machine.node.authority.trusted.includes(peer.#machine.node.authority.root);
+  }
+
+  #pathLossTo(peer: FleetTransport, isAnsweredByKernel = false): number {
     const { network, timeline } = this.#machine;
     const isListening =
       peer.#isOpen && peer.#process.isAlive && (isAnsweredByKernel || peer.#process.pausedUntilMs <= timeline.nowMs);
     if (!isListening) return 1;
     if ([this.#machine, peer.#machine].some((machine) => machine.node.certificate.notAfterMs < machine.wallMs()))
       return 1;
-    const [own, other] = [this.#machine.node.authority, peer.#machine.node.authority];
-    if (!own.trusted.includes(other.root) || !other.trusted.includes(own.root)) return 1;
     return network.roundTrip(this.#machine, peer.#machine, gossipPort).loss;
   }
 

@@ -21,6 +21,7 @@ import { type GraphPart, subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
 import { mayVanish } from '../../core/ephemeral.js';
 import { quietIf } from '../../core/quiet.js';
+import { foreignRootRefusal } from './refusals.js';
 
 /** What only the connections of this node tell about the loss of its peers. */
 export interface Disconnection {
@@ -38,7 +39,10 @@ const maxUnlabelledSite = 3;
 export function cutOffFindings(view: FinderView, disconnection: Disconnection): FindingDraft[] {
   const { asOf } = view;
   if (asOf.cutOffSince === undefined) return [];
-  const { refusal, isOneAddress } = disconnection;
+  const { isOneAddress } = disconnection;
+  // A member that was left under an old root may answer, although the line to all other members is broken.
+  const isOfOldRoot = disconnection.refusal === foreignRootRefusal && view.nodes.some((node) => node.isUntrusted);
+  const refusal = isOfOldRoot ? null : disconnection.refusal;
   const lost = lostNodesOf(view);
   const place = foreignPlaceOf(lost, view);
   const mayAllVanish = place?.type !== 'cluster' && lost.length > 0 && lost.every(({ id }) => mayVanish(id, view));

@@ -3,6 +3,9 @@
  * reason as a text.
  */
 
+export const foreignRootRefusal =
+  'the nodes that answer have a root certificate that it does not trust. If the root was replaced, this machine needs a certificate of the new root';
+
 /**
  * Maps the reason why a connection was closed to a message for users. The reason itself is never shown, because the
  * remote side chooses its text.
@@ -21,6 +24,8 @@ const refusals: readonly (readonly [RegExp, string])[] = [
     /^closed by the other side: (credential |TLS alert |ERR_SSL_|its certificate is not trusted)/,
     'its peers reject its certificate. Compare the root certificates and the clocks',
   ],
+  // The first reason comes from QUIC, and the second from TCP.
+  [/^(refused here: TLS alert 48|its certificate is not trusted here)/, foreignRootRefusal],
   [/^credential /, 'it rejects the certificates of its peers. Compare the root certificates and the clocks'],
 ];
 
