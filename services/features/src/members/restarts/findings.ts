@@ -1,5 +1,5 @@
 /** Derives from a node's restarts whether it is in a crash loop, and why it was absent. */
-import { factsOf, type Finding, formatRoundSpan, formatSpan, type NodeStatus } from '@starling/contract';
+import { factsOf, type Finding, formatRoundSpan, formatSpan, type NodeStatus, startMsOf } from '@starling/contract';
 import { isAbsence } from '../../core/finding-kinds.js';
 import { type FinderView, type FindingDraft, withText } from '../../core/finder.js';
 import { findRestartLoop } from '../../core/restart-loop.js';
@@ -52,7 +52,8 @@ export function withReasonOfReturn(
   restarts: readonly Restart[] | undefined,
 ): Finding {
   if (!isAbsence(finding) || finding.cause === 'crash-loop' || node === undefined) return finding;
-  const last = restarts?.at(-1);
+  // A reboot explains the absence better than a later restart of the node, such as the restart with a new certificate.
+  const last = restarts?.findLast(({ isAfterBoot, atMs }) => isAfterBoot && atMs > startMsOf(finding)) ?? restarts?.at(-1);
   const hasKeptRunning = node.incarnation === factsOf(finding).incarnation;
   const reason = hasKeptRunning ? 'the node had not restarted' : last && describeRestart(last);
   if (reason === undefined) return finding;
