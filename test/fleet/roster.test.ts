@@ -108,8 +108,7 @@ story(
     fleet.machine('host-3').boot();
     await expectMessages([/^Critical: host-3 is cut off: .* If the root was replaced/]);
     await installNewRoot(fleet, 'host-3');
-    await fleet.run('2m');
-    console.log(fleet.takeTexts());
+    await expectMessages([/host-3 is back .* it was missing: the machine rebooted/, /host-3 is connected again/]);
   },
 );
 
@@ -122,6 +121,42 @@ story(
     fleet.machine('host-3').cutPower();
     await fleet.run('1m');
     expect(fleet.sentences('host-2')).toContain('host-3 is unreachable from host-2');
+  },
+);
+
+function addUnderNewRoot(fleet: Fleet, name: string): void {
+  fleet.add({ name, isSender: true }).node.authority = { root: 1, trusted: [1] };
+}
+
+story(
+  'a sender that joins under the new root reports a host that was left behind, until that host is forgotten',
+  { machines: hosts(2, () => ({ isSender: false })) },
+  async ({ fleet, expectMessages }) => {
+    await installNewRoot(fleet, 'host-1');
+    addUnderNewRoot(fleet, 'host-3');
+    await expectMessages([/^Critical: host-2 is missing.*no longer trusted.*host-1 lists it/]);
+    fleet.machine('host-1').node.restart();
+    await fleet.run('1m');
+    expect(fleet.takeTexts()).toEqual([]);
+    await fleet.api('forgetNode', { params: { id: 'host-2' }, from: 'host-1' });
+    await expectMessages([/host-2 was removed from Starling, because it was forgotten/]);
+  },
+);
+
+story(
+  'a sender that joins under the new root repeats no alert about a host that has shut down, and sees its return',
+  { machines: hosts(2, (number) => ({ isSender: number === 1 })), settings: { STARLING_SHUTDOWN_GRACE: '30s' } },
+  async ({ fleet, expectMessages }) => {
+    fleet.takeTexts();
+    fleet.machine('host-2').shutDown();
+    await expectMessages([/host-2 shut down/]);
+    await installNewRoot(fleet, 'host-1');
+    addUnderNewRoot(fleet, 'host-3');
+    await fleet.run('2m');
+    expect([fleet.takeTexts(), fleet.sentences('host-3')]).toEqual([[], [expect.stringMatching(/^host-2: /)]]);
+    fleet.machine('host-2').node.authority = { root: 1, trusted: [1] };
+    fleet.machine('host-2').boot();
+    await expectMessages([/host-2 is back/]);
   },
 );
 

@@ -142,7 +142,7 @@ export const nodeFeatures = listFeatures(features, async (start, node, evaluator
   await start.jobs();
   const { ownLongHistory } = await start.longHistory({ policy, storage });
   await start.machines({ handOver, loggedIncidents, adoptIncidents, retire });
-  await start.membership({ policy, lastFindings, problems, links, retire, retireSelf });
+  await start.membership({ policy, lastFindings, problems, links, retire, retireSelf, removalOf: node.removalOf });
   await start.mesh({ rule, findings, nodesWithout, links, connections: node.connections });
   const { explainEnd } = await start.restarts();
   const { isAnnounced } = await start.notifications({

@@ -90,7 +90,7 @@ export async function findingsOfMembers(names: Names): Promise<Finding[]> {
     ...find(catchingUpFindings, { asOf: { catchingUpSince: since } }),
     ...find(joiningFindings, { asOf: { waitingSince: since } }),
     ...find(joiningFindings, { asOf: { noSeedSince: since } }),
-    ...find(flappingFindings, { records: [published(outagesKind, { count: 4, sinceMs })] }),
+    ...find(flappingFindings, { records: [published(outagesKind, { count: 4, sinceMs, leftBehind: [] })] }),
     ...find(overloadFindings, {
       records: [
         published(

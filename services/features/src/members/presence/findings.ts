@@ -97,6 +97,13 @@ function draftOf(node: string, cause: string, details: Details): FindingDraft {
   return { subject: node, cause, ...details };
 }
 
+/** The time of this finding dates the silence, which may have begun long before the root was replaced. */
+export function untrustedDraftOf(node: string, name: string, clause = ''): FindingDraft {
+  const text = untrustedText + clause;
+  const statement = { ...statementOfMissing(name), remark: text };
+  return draftOf(node, 'certificate-untrusted', { id: 'missing', severity: 'critical', text, statement });
+}
+
 function shutdownFinding(node: NodeStatus, graceMs: number, { nameOf }: FinderView): FindingDraft | null {
   const { id, stopReason, ageSeconds, leftSince, incarnation, sequence } = node;
   if (stopReason !== 'shut-down' || ageSeconds * 1_000 < graceMs) return null;
@@ -148,11 +155,9 @@ function findingsOfNode(node: NodeStatus, ownSide: string | null, view: FinderVi
       },
     });
   else if (node.stopReason === 'certificate-untrusted')
-    add('certificate-untrusted', {
+    findings.push({
+      ...untrustedDraftOf(id, nameOf(id)),
       ...missing,
-      text: untrustedText,
-      // The time of the finding dates the silence, which may have begun long before the root was replaced.
-      statement: { ...statementOfMissing(nameOf(id)), remark: untrustedText },
       ...quietIf({ 'ephemeral-machine': mayVanish(id, view) }),
     });
   else if (state === 'failed') {

@@ -18,6 +18,15 @@ export interface Outages {
   readonly sinceMs: number;
 }
 
+/** A machine that the node still expects, although the root of its certificate was replaced (left-behind.ts). */
+export interface LeftBehind {
+  readonly node: string;
+  readonly name: string;
+  readonly hasShutDown: boolean;
+  /** The start of the machine's absence: Unix time by the clock of the node. */
+  readonly sinceMs: number;
+}
+
 export const noOutages: Outages = { count: 0, sinceMs: 0 };
 
 export const flappingLimits = {
@@ -30,13 +39,21 @@ export const flappingLimits = {
   minOutages: 2,
 } as const;
 
-export const outagesKind: RecordKind<Outages> = {
+const { text, boolean, time } = field;
+const leftBehindField = field.object<LeftBehind>({ node: text(64), name: text(63), hasShutDown: boolean, sinceMs: time });
+
+export const outagesKind: RecordKind<Outages & { readonly leftBehind: readonly LeftBehind[] }> = {
   name: 'outages',
   number: 84,
   priority: 'essential',
-  summary: 'How often the node has lost all its peers in the last minutes, and since when.',
-  examples: [noOutages, { count: 3, sinceMs: 1_800_000_000_000 }],
-  ...codecOf(field.object<Outages>({ count: field.integer(), sinceMs: field.time })),
+  summary: 'How often the node has lost all its peers lately, and up to eight machines that it expects under an old root.',
+  examples: [
+    { ...noOutages, leftBehind: [] },
+    { count: 3, sinceMs: 1_800_000_000_000, leftBehind: [{ node: 'ab'.repeat(32), name: 'db-1', hasShutDown: false, sinceMs: 1 }] },
+  ],
+  ...codecOf(
+    field.object({ count: field.integer(), sinceMs: time, leftBehind: field.appended(field.list(leftBehindField, 8), []) }),
+  ),
 };
 
 /**

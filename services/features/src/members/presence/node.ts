@@ -25,8 +25,9 @@ import { withEndingAuthorities } from './ending-authorities.js';
 import { announceEphemeral, ephemeralSettings } from './ephemeral.js';
 import { withFailedRenewals, withoutUnreadyNodes } from './failed-renewals.js';
 import { excusedAbsences, membershipFindings, plannedAbsences, withDelay } from './findings.js';
-import { flappingFindings, flappingGraph, outagesKind } from './flapping.js';
+import { flappingFindings, flappingGraph, type LeftBehind, noOutages, outagesKind } from './flapping.js';
 import { joiningFindings } from './joining.js';
+import { leftBehindFindings, leftBehindOf } from './left-behind.js';
 import { watchLostPeers } from './listening-peers.js';
 import { lostPlaceFindings, nodesOf, ReturningPlaces, withLargestPlaces } from './lost-places.js';
 import { OutageCounter } from './outage-counter.js';
@@ -55,7 +56,7 @@ const settings = {
 
 export const membershipFeature: Feature<
   typeof settings,
-  Needs<'policy' | 'lastFindings' | 'problems' | 'links' | 'retire' | 'retireSelf'>
+  Needs<'policy' | 'lastFindings' | 'problems' | 'links' | 'retire' | 'retireSelf' | 'removalOf'>
 > = {
   settings,
   start: async ({
@@ -73,6 +74,7 @@ export const membershipFeature: Feature<
     random,
     retire,
     retireSelf,
+    removalOf,
     machine,
   }) => {
     if (isEphemeral) announceEphemeral({ machine, publish, retireSelf });
@@ -110,6 +112,8 @@ export const membershipFeature: Feature<
     let refusal: string | null = null;
     /** When this node last found its own certificate expired, on the monotonic clock. */
     let expiredAtMs = Number.NEGATIVE_INFINITY;
+    let outages = noOutages;
+    let leftBehind: readonly LeftBehind[] = [];
     const ownRenewal = (): ExpiryFacts => expiryFactsOf(self, renewedBy, clock.now());
     return {
       findings: (view) => {
@@ -154,17 +158,27 @@ export const membershipFeature: Feature<
         const merged = withBlockedRestarts(withEndingAuthorities(renewals, view, ownRenewal), view);
         // Kubernetes needs a moment to see that a renewed node is ready again.
         const wasExpired = daemonSet !== null && clock.now().monotonicMs - expiredAtMs < reconnectMs;
-        const kept = wasExpired ? withoutUnreadyNodes(merged, daemonSet) : merged;
+        const kept = [
+          ...(wasExpired ? withoutUnreadyNodes(merged, daemonSet) : merged),
+          ...leftBehindFindings(view, removalOf),
+        ];
         return withOverloadSymptoms(withoutAbsencesWhileCatchingUp(withLargestPlaces(kept), view), view);
       },
       reviewStage: 'filter',
       readings: () => sharedNameReadings(self, network.statuses()),
+      onReadings: () => {
+        const present = leftBehindOf(network, shutdownGraceMs);
+        if (present.map(({ node }) => node).join() === leftBehind.map(({ node }) => node).join()) return;
+        leftBehind = present;
+        publish(outagesKind, { ...outages, leftBehind });
+      },
       onEvent: (event, now) => {
         if (event.type === 'slowdown-changed') isSlowed = event.factor > 1;
         lostPeers.onEvent(event);
         relays.onEvent(event, now.monotonicMs);
-        const outages = outageCounter.onEvent(event, now);
-        if (outages !== null) publish(outagesKind, outages, { isUrgent: true });
+        const counted = outageCounter.onEvent(event, now);
+        outages = counted ?? outages;
+        if (counted !== null) publish(outagesKind, { ...outages, leftBehind }, { isUrgent: true });
         if (event.type === 'dial-failed' || event.type === 'peer-down')
           refusal = describeRefusal(event.reason) ?? refusal;
         if (event.type === 'bundle-merged' && event.via !== null) refusal = null;
