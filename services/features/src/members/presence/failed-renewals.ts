@@ -7,41 +7,31 @@
  * must be known as critical to all senders before the first expiry, and must keep its key afterwards. Otherwise each node
  * would send messages of its own.
  */
-import { type Finding, isExpected, listOf, type NodeStatus, startMsOf } from '@starling/contract';
+import type { Finding, NodeStatus } from '@starling/contract';
 import { subjectId } from '../../core/causes/subject.js';
 import { completeFinding, type FinderView, type FindingDraft } from '../../core/finder.js';
 import type { ExpiryFacts } from '../../core/rules/certificates.js';
-import { conditionFactsKind, namedFactsOf } from '../../core/rules/facts.js';
-import { ownExpiryOf } from '../../records/expired-certificates.js';
+import { namesOf, reportsOf, type RuleReport } from './rule-reports.js';
 
-interface FailedRenewal {
-  readonly node: string;
-  readonly renewer: string;
-  readonly hasExpired: boolean;
-  readonly isCritical: boolean;
-  readonly since: string;
-  readonly remark: string | undefined;
-}
-
-const rule = 'certificate-expiring';
-export const expiryCauses: ReadonlySet<string> = new Set([rule, 'certificate-expired', 'own-certificate-expired']);
+export const expiryRule = 'certificate-expiring';
+const expiryCauses: ReadonlySet<string> = new Set([expiryRule, 'certificate-expired', 'own-certificate-expired']);
 /** A node that is absent for another reason counts for this long, so that its restart does not end the incident. */
 const restartSeconds = 300;
 
-/**
- * Replaces the findings about the certificates of single nodes.
- * @param own returns what this node knows of its own chain, also after a restart with an expired certificate
- */
 export function withFailedRenewals(
   findings: readonly Finding[],
   view: FinderView,
   own: () => ExpiryFacts,
 ): readonly Finding[] {
-  const failures = view.nodes.flatMap((node) => failureOf(node, view, own) ?? []);
+  const failures = reportsOf(view, expiryRule, own).filter(({ node, facts }) => facts['renewer'] !== undefined && !isAway(node));
   if (failures.length === 0) return findings;
-  const nodes = new Set(failures.map(({ node }) => node));
-  const others = findings.filter(({ cause, node }) => !(expiryCauses.has(cause) && nodes.has(node)));
-  return [...others, completeFinding(draftOf(failures, view), view)];
+  return [...withoutOwnExpiries(findings, failures), completeFinding(draftOf(failures, view), view)];
+}
+
+/** Drops the findings about the single certificates of these nodes. */
+export function withoutOwnExpiries(findings: readonly Finding[], reports: readonly RuleReport[]): Finding[] {
+  const nodes = new Set(reports.map(({ node }) => node.id));
+  return findings.filter(({ cause, node }) => !(expiryCauses.has(cause) && nodes.has(node)));
 }
 
 /**
@@ -53,49 +43,27 @@ export function withoutUnreadyNodes(findings: readonly Finding[], daemonSet: str
   return findings.filter(({ about = '' }) => !subjects.includes(about));
 }
 
-function failureOf(node: NodeStatus, view: FinderView, own: () => ExpiryFacts): FailedRenewal | null {
-  const { id, state, stopReason, ageSeconds, conditions, certificateExpiredAt } = node;
-  const ownExpiry = id === view.asOf.node ? ownExpiryOf(view) : undefined;
-  const condition = conditions?.find((one) => one.id === rule);
-  if (ownExpiry !== undefined) {
-    const { renewer, remedy } = own();
-    const since = condition?.since ?? ownExpiry;
-    return renewer === undefined
-      ? null
-      : { node: id, renewer, hasExpired: true, isCritical: true, since, remark: remedy };
-  }
-  const isAway = state !== 'alive' && stopReason !== 'certificate-expired' && ageSeconds > restartSeconds;
-  if (condition === undefined || isAway || !isExpected(node)) return null;
-  const { renewer, remark } = namedFactsOf(view.record(conditionFactsKind, id), rule);
-  if (renewer === undefined) return null;
-  const hasExpired = certificateExpiredAt !== undefined;
-  const sinceMs = view.localTime(id, Date.parse(condition.since));
-  return {
-    node: id,
-    renewer,
-    hasExpired,
-    isCritical: hasExpired || condition.severity === 'critical',
-    since: Number.isNaN(sinceMs) ? view.asOf.time : new Date(sinceMs).toISOString(),
-    remark: hasExpired ? undefined : remark,
-  };
+function isAway({ state, stopReason, ageSeconds }: NodeStatus): boolean {
+  return state !== 'alive' && stopReason !== 'certificate-expired' && ageSeconds > restartSeconds;
 }
 
-function draftOf(failures: readonly FailedRenewal[], view: FinderView): FindingDraft {
-  const oldestFirst = [...failures].sort((a, b) => startMsOf(a) - startMsOf(b) || a.node.localeCompare(b.node));
-  const { renewer, since } = oldestFirst[0] as FailedRenewal;
-  const namesOf = (some: readonly FailedRenewal[]): string => listOf(some.map(({ node }) => view.nameOf(node)).sort());
-  const expired = failures.filter(({ hasExpired }) => hasExpired);
+function draftOf(failures: readonly RuleReport[], view: FinderView): FindingDraft {
+  const { facts, since } = failures[0] as RuleReport;
+  const { renewer = '' } = facts;
+  const expired = failures.filter(({ node }) => node.certificateExpiredAt !== undefined);
   const detail =
     expired.length === 0
-      ? `they expire soon on ${namesOf(failures)}`
-      : `they have expired on ${namesOf(expired)}, where each node watches and notifies alone`;
-  // Each remark has the time of one expiry, and the oldest warning has the first expiry.
-  const remark = oldestFirst.find((failure) => failure.remark !== undefined)?.remark;
+      ? `they expire soon on ${namesOf(failures, view)}`
+      : `they have expired on ${namesOf(expired, view)}, where each node watches and notifies alone`;
+  // Each remark has the time of one expiry, and the oldest warning has the first expiry. This node knows its own remedy.
+  const remarkOf = ({ node, facts: { remark, remedy } }: RuleReport): string | undefined =>
+    node.certificateExpiredAt === undefined ? remark : node.id === view.asOf.node ? remedy : undefined;
+  const remark = failures.map(remarkOf).find((text) => text !== undefined);
   const present = 'has not renewed the certificates of Starling';
   return {
     subject: { type: 'network', nodes: [], name: renewer },
     cause: 'certificates-not-renewed',
-    severity: failures.some(({ isCritical }) => isCritical) ? 'critical' : 'warning',
+    severity: expired.length > 0 || failures.some(({ isCritical }) => isCritical) ? 'critical' : 'warning',
     text: `${renewer} ${present}: ${detail}${remark === undefined ? '' : `; ${remark}`}`,
     statement: {
       subject: renewer,
