@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { readTextFile } from '@starling/runtime';
 import type { SavedGateway } from '../saved-gateway.js';
 import { CommandError } from '../usage.js';
-import { HostFolder, type HostProgram } from './host-folder.js';
+import { type ClientCertificate, HostFolder, type HostProgram } from './host-folder.js';
 import type { Variables } from './settings-file.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -80,7 +80,7 @@ class ContainerFolder extends HostFolder {
   }
 
   /** @throws CommandError while the node waits for its first certificate from cert-manager */
-  override clientCertificate(): ReturnType<HostFolder['clientCertificate']> {
+  override clientCertificate(): ClientCertificate {
     const { STARLING_CERTIFICATES: source, STARLING_DATA_DIR: dataDir = 'starling-data' } = this.#variables;
     if (source !== 'request') return super.clientCertificate();
     const file = join(dataDir, 'certificate.json');

@@ -12,6 +12,8 @@ export const systemMetricsFolder = '/var/lib/starling-metrics';
 
 export type HostProgram = 'node' | 'gateway';
 
+export type ClientCertificate = Readonly<Record<'cert' | 'key' | 'ca', string>>;
+
 export class HostFolder {
   readonly path: string;
 
@@ -101,15 +103,11 @@ export class HostFolder {
   /** The trusted roots, PEM; empty before the host has joined. */
   roots(exceptFile?: string): string {
     const folder = this.settings('node')['STARLING_TRUST_DIR'] ?? '';
-    const names = existsSync(folder) ? readdirSync(folder).filter((name) => /^[^.].*\.(?:crt|pem)$/.test(name)) : [];
-    return names
-      .filter((name) => name !== exceptFile)
-      .map((name) => readTextFile(join(folder, name)))
-      .join('\n');
+    return rootFilesIn(folder, exceptFile).map((name) => readTextFile(join(folder, name))).join('\n');
   }
 
   /** What a TLS client needs to present itself as this host. */
-  clientCertificate(): { readonly cert: string; readonly key: string; readonly ca: string } {
+  clientCertificate(): ClientCertificate {
     const folder = this.settings('node')['STARLING_CERTIFICATE_DIR'] ?? '';
     return {
       cert: readTextFile(join(folder, 'tls.crt')),
@@ -121,4 +119,10 @@ export class HostFolder {
 
 export function readIfPresent(path: string): string {
   return existsSync(path) ? readTextFile(path) : '';
+}
+
+/** Returns the names of the files in a trust directory that a node reads. */
+export function rootFilesIn(folder: string, exceptFile?: string): string[] {
+  const names = existsSync(folder) ? readdirSync(folder).sort() : [];
+  return names.filter((name) => /^[^.].*\.(?:crt|pem)$/.test(name) && name !== exceptFile);
 }

@@ -13,7 +13,7 @@ import { commandName } from '../installation.js';
 import { signPolicy, sizeErrorOf } from '../policy/applying.js';
 import { validPolicyOf } from '../policy/policy-file.js';
 import { CommandError, UsageError } from '../usage.js';
-import { readIfPresent } from './host-folder.js';
+import { readIfPresent, rootFilesIn } from './host-folder.js';
 import { type KubernetesRelease, readKubernetesRelease } from './kubernetes-release.js';
 import type { OperatorFolder } from './operator-folder.js';
 
@@ -102,10 +102,8 @@ function saveRoots(folder: OperatorFolder, { name, roots, bundle }: KubernetesCl
 }
 
 function trustedRoots(folder: OperatorFolder, exceptFile?: string): string[] {
-  const files = readdirSync(folder.file('trust')).filter(
-    (file) => /^[^.].*\.(?:crt|pem)$/.test(file) && file !== exceptFile,
-  );
-  return [...new Set(files.sort().flatMap((file) => rootsIn(readIfPresent(folder.file('trust', file)))))];
+  const files = rootFilesIn(folder.file('trust'), exceptFile);
+  return [...new Set(files.flatMap((file) => rootsIn(readIfPresent(folder.file('trust', file)))))];
 }
 
 function rootsIn(pem: string): string[] {

@@ -7,9 +7,7 @@ import { connect, type TLSSocket } from 'node:tls';
 import { buildTls, CertificateError, parseCertificates, TrustedRoots } from '@starling/runtime/certificates';
 import { isFileError } from '../files.js';
 import { CommandError } from '../usage.js';
-import type { HostFolder } from './host-folder.js';
-
-type ClientCertificate = ReturnType<HostFolder['clientCertificate']>;
+import type { ClientCertificate, HostFolder } from './host-folder.js';
 
 /** @throws CommandError */
 export async function requestLocalNode(
@@ -87,6 +85,6 @@ function readAccess(host: HostFolder): { readonly url: string; readonly certific
 /** Builds the chain as the node does, since TLS would present the certificates in the order of their file. @throws CertificateError */
 function asNodeReads({ cert, key, ca }: ClientCertificate): ClientCertificate {
   const roots = new TrustedRoots((parseCertificates(ca) ?? []).filter((certificate) => certificate.ca));
-  const { tls } = buildTls({ leafPem: cert, keyPem: key, leafName: 'tls.crt', keyName: 'tls.key' }, roots, Date.now());
+  const tls = buildTls({ leafPem: cert, keyPem: key, leafName: 'tls.crt', keyName: 'tls.key' }, roots, Date.now());
   return { cert: tls.chainPem, key: tls.keyPem, ca: tls.rootsPem };
 }

@@ -11,6 +11,7 @@ import { makeLeaf, makeRoot, readRoot } from '../authority/authority.js';
 import { makeFolder, writeFileAtomically } from '../files.js';
 import { commandName } from '../installation.js';
 import { CommandError } from '../usage.js';
+import { rootFilesIn } from './host-folder.js';
 import { type Invitation, type NetworkSettings, networkSettingsError, withLogs } from './invitation.js';
 import { operatorIdOf, pemOfKey } from './keys.js';
 import { pageUrlVariable } from './page-address.js';
@@ -110,8 +111,7 @@ export class OperatorFolder {
       throw new CommandError(`${old.file('trust', oldRootFile)} exists: finish the last replacement first.`);
     makeFolder(this.file('trust'), 0o700);
     this.#writeJson(operatorKeys, oldKeysFile);
-    for (const name of readdirSync(old.file('trust')).filter((one) => /^[^.].*\.(?:crt|pem)$/.test(one)))
-      if (name !== 'ca.crt')
+    for (const name of rootFilesIn(old.file('trust'), 'ca.crt'))
         writeFileAtomically(this.file('trust', name), readTextFile(old.file('trust', name)), 0o644);
     writeFileAtomically(this.file('trust', oldRootFile), readTextFile(old.file('ca.crt')), 0o644);
   }

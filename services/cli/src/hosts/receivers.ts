@@ -1,9 +1,9 @@
 /** The receivers of notifications in the operator's folder, and the choice of the hosts that send to them. */
-import { existsSync } from 'node:fs';
 import { readSinks, splitAddresses } from '@starling/features/node';
-import { garbledReason, isGarbled, readTextFile } from '@starling/runtime';
+import { garbledReason, isGarbled } from '@starling/runtime';
 import { writeFileAtomically } from '../files.js';
 import { CommandError, UsageError } from '../usage.js';
+import { readIfPresent } from './host-folder.js';
 import type { OperatorFolder } from './operator-folder.js';
 
 /** With three senders, a message survives the death of two of them. */
@@ -64,8 +64,7 @@ export function savedReceivers(folder: OperatorFolder): string {
 
 /** Returns the saved addresses unchecked, so that a command can replace a damaged file. */
 export function readReceiversFile(folder: OperatorFolder): string {
-  const path = folder.file(receiversFile);
-  return existsSync(path) ? readTextFile(path) : '';
+  return readIfPresent(folder.file(receiversFile));
 }
 
 /** Returns the names of the hosts whose newest invitation contains receivers, except revoked and expired hosts. */

@@ -4,15 +4,13 @@ import { networkInterfaces } from 'node:os';
 import { connect, type TLSSocket } from 'node:tls';
 import { isLoopbackName } from '@starling/contract';
 import type { SeedTarget } from './addresses.js';
-import type { HostFolder } from './host-folder.js';
+import type { ClientCertificate } from './host-folder.js';
 
 export interface SeedVerdict {
   /** `absent`: no node answers there. `accepted`: TLS succeeds in both directions. */
   readonly state: 'self' | 'absent' | 'rejected' | 'accepted';
   readonly text: string;
 }
-
-type ClientCertificate = ReturnType<HostFolder['clientCertificate']>;
 
 const timeoutMs = 5_000;
 /** The first byte of the frame by which a node accepts a connection (PROTOCOL 2.6). */

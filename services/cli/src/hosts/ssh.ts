@@ -1,5 +1,5 @@
 /** Runs `starling join` on another host, through the user's own ssh and its configuration. */
-import { execFile, spawn } from 'node:child_process';
+import { type ChildProcessWithoutNullStreams, execFile, spawn } from 'node:child_process';
 import { createPublicKey } from 'node:crypto';
 import { promisify } from 'node:util';
 import { printable } from '@starling/contract';
@@ -107,24 +107,26 @@ function joinCommand(args: string): string {
 }
 
 /** Passes on standard error as it arrives, because ssh may print a login address there and then wait. */
+export function spawnSsh(args: readonly string[], reject: (error: CommandError) => void): ChildProcessWithoutNullStreams {
+  const child = spawn('ssh', ['-T', ...args]);
+  child.stderr.setEncoding('utf8').on('data', (text: string) => process.stderr.write(printableLines(text)));
+  return child.once('error', ({ message }) =>
+    reject(new CommandError(`Cannot run ssh: ${message}. Install the OpenSSH client.`)),
+  );
+}
+
 function ssh(destination: string, command: string, input = '', output?: NodeJS.WritableStream): Promise<SshResult> {
-  const child = spawn('ssh', ['-T', '--', destination, command]);
-  let stdout = '';
-  let stderr = '';
-  child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    stdout = (stdout + text).slice(-maxKeptCharacters);
-    output?.write(printableLines(text));
-  });
-  child.stderr.setEncoding('utf8').on('data', (text: string) => {
-    stderr = (stderr + text).slice(-maxKeptCharacters);
-    process.stderr.write(printableLines(text));
-  });
-  // If ssh ends before it has read the input, its exit code tells why.
-  child.stdin.on('error', () => undefined).end(input);
   return new Promise((resolve, reject) => {
-    child.once('error', ({ message }) =>
-      reject(new CommandError(`Cannot run ssh: ${message}. Install the OpenSSH client.`)),
-    );
+    const child = spawnSsh(['--', destination, command], reject);
+    let stdout = '';
+    let stderr = '';
+    child.stdout.setEncoding('utf8').on('data', (text: string) => {
+      stdout = (stdout + text).slice(-maxKeptCharacters);
+      output?.write(printableLines(text));
+    });
+    child.stderr.on('data', (text: string) => (stderr = (stderr + text).slice(-maxKeptCharacters)));
+    // If ssh ends before it has read the input, its exit code tells why.
+    child.stdin.on('error', () => undefined).end(input);
     child.once('close', (status) => resolve({ status, stdout, stderr }));
   });
 }

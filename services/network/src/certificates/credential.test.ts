@@ -168,7 +168,7 @@ describe('makeCredential', () => {
       .privateKey.export({ type: 'pkcs8', format: 'pem' })
       .toString();
     const make = (chainPem: string, keyPem: string) => () => makeCredential({ clusterTag, nodeId, chainPem, keyPem });
-    expect(make(leaf, rsa)).toThrow('is of the type rsa');
+    expect(make(leaf, rsa)).toThrow('ECDSA on P-256, or Ed25519');
     expect(make('', signingRequest.keyPem)).toThrow('needs a certificate and its key');
     expect(make(leaf.repeat(5), signingRequest.keyPem)).toThrow('The chain of 5 certificates');
   });

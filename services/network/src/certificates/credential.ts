@@ -1,9 +1,8 @@
 /** Makes and verifies the credential that joins a node id to the certificate authority (docs/PROTOCOL.md section 3). */
-import { type KeyObject, sign } from 'node:crypto';
+import { sign } from 'node:crypto';
 import {
   CertificateError,
   keyIdOf,
-  describeKeyType,
   leafKeyType,
   OpenSslCertificate,
   parseCertificates,
@@ -42,29 +41,18 @@ export function makeCredential({ clusterTag, nodeId, chainPem, keyPem }: Credent
   const chain = parseCertificates(chainPem) ?? [];
   const key = parsePrivateKey(keyPem);
   const [leaf] = chain;
-  if (leaf === undefined || key === null)
-    throw new CertificateError('A credential needs a certificate and its key in PEM form.');
+  if (leaf === undefined || key === null || leafKeyType(key) === null)
+    throw new CertificateError('A credential needs a certificate and its key in PEM form: ECDSA on P-256, or Ed25519.');
   const notBeforeS = Math.ceil(Date.parse(leaf.validFrom) / 1_000);
   const notAfterS = Math.floor(Date.parse(leaf.validTo) / 1_000);
   const unsigned = encodeCredential({ clusterTag, nodeId, notBeforeS, notAfterS, chain: chain.map(({ raw }) => raw) });
-  const credential = appendSignature(unsigned, signWithLeaf(key, signingInputOfUnsignedCredential(unsigned)));
+  const digest = leafKeyType(key) === 'p256' ? 'sha256' : null;
+  const signature = sign(digest, signingInputOfUnsignedCredential(unsigned), { key, dsaEncoding: 'ieee-p1363' });
+  const credential = appendSignature(unsigned, signature);
   if (decodeCredential(credential) !== null) return credential;
   throw new CertificateError(
     `The chain of ${chain.length} certificates makes a credential of ${credential.length} bytes; at most ${limits.maxCertificates} certificates and ${limits.maxCredentialBytes} bytes are allowed. Use an authority with fewer or smaller intermediates.`,
   );
-}
-
-function signWithLeaf(key: KeyObject, message: Uint8Array): Uint8Array {
-  switch (leafKeyType(key)) {
-    case 'ed25519':
-      return sign(null, message, key);
-    case 'p256':
-      return sign('sha256', message, { key, dsaEncoding: 'ieee-p1363' });
-    case null:
-      throw new CertificateError(
-        `The key of the certificate is of the type ${describeKeyType(key)}; ECDSA on P-256 or Ed25519 is needed.`,
-      );
-  }
 }
 
 export interface VerifyCredentialOptions {

@@ -79,51 +79,25 @@ export function checkCertificates(
   holder: CertificateHolder,
   wallMs = Date.now(),
 ): Certificates {
-  const { leafName, chainName = leafName } = files;
+  const { leafName } = files;
   try {
-    const { leaf, chains, period, tls, trustedUntilMs } = buildTls(files, roots, wallMs);
+    const { leaf, ...built } = buildTls(files, roots, wallMs);
     const purpose = checkLeaf(leaf.decoded, { ...holder, acceptsShared: true });
     if (!purpose.ok) {
       const { code, text } = purpose.reason;
       throw new CertificateError(`The certificate ${leafName} ${text}. ${advice[code] ?? 'Issue another one.'}`);
     }
     // OpenSSL refuses some keys only when they are put to use.
-    createSecureContext({ cert: tls.chainPem, key: tls.keyPem, ca: tls.rootsPem, minVersion: 'TLSv1.3' });
+    createSecureContext({ cert: built.chainPem, key: built.keyPem, ca: built.rootsPem, minVersion: 'TLSv1.3' });
     const { uri, form } = purpose.value;
-    const lastsUntilMs = latestEndOf(chains);
-    const handoverAtMs = lastsUntilMs > period.notAfterMs ? period.notAfterMs - handoverMs : Number.POSITIVE_INFINITY;
-    return {
-      ...tls,
-      ...period,
-      lastsUntilMs,
-      authorities: lastingAuthoritiesOf(chains, roots, chainName),
-      rebuildAtMs: Math.min(
-        handoverAtMs,
-        trustedUntilMs < period.notAfterMs ? trustedUntilMs : Number.POSITIVE_INFINITY,
-      ),
-      roots,
-      uri,
-      isShared: form === 'shared',
-      fingerprint: sha256(leaf.der),
-    };
+    return { ...built, roots, uri, isShared: form === 'shared', fingerprint: sha256(leaf.der) };
   } catch (error) {
     throw toCertificateError(error, leafName);
   }
 }
 
-interface BuiltTls {
-  readonly tls: TlsCertificates;
-  readonly leaf: OpenSslCertificate;
-  /** Every chain that the files allow. */
-  readonly chains: readonly BuiltChain[];
-  /** The period of the chain in `tls`. */
-  readonly period: ValidityPeriod;
-  /** When the first of the roots in `tls` expires, Unix time. */
-  readonly trustedUntilMs: number;
-}
-
 /** Chooses the chain and the roots that TLS gets. The name and the usages of the leaf are not checked. @throws CertificateError */
-export function buildTls(files: LeafFiles, roots: TrustedRoots, wallMs: number): BuiltTls {
+export function buildTls(files: LeafFiles, roots: TrustedRoots, wallMs: number): Omit<Certificates, 'roots' | 'uri' | 'isShared' | 'fingerprint'> & { readonly leaf: OpenSslCertificate } {
   const { leaf, written, keyPem } = readLeaf(files);
   const chains = findChains(leaf, [...written, ...roots.certificates], roots);
   if (!chains.ok)
@@ -133,8 +107,18 @@ export function buildTls(files: LeafFiles, roots: TrustedRoots, wallMs: number):
   const { certificates, anchors, period } = chooseChain(chains.value, written, roots, wallMs);
   // A process with an expired chain keeps its roots, because its own programs still connect to it.
   const trust = roots.usableWith(certificates, anchors, Math.min(wallMs, period.notAfterMs));
-  const tls = { chainPem: certificates.map(({ x509 }) => x509.toString()).join(''), keyPem, rootsPem: trust.pem };
-  return { tls, leaf, chains: chains.value, period, trustedUntilMs: trust.untilMs };
+  const lastsUntilMs = latestEndOf(chains.value);
+  const handoverAtMs = lastsUntilMs > period.notAfterMs ? period.notAfterMs - handoverMs : Infinity;
+  return {
+    ...period,
+    leaf,
+    chainPem: certificates.map(({ x509 }) => x509.toString()).join(''),
+    keyPem,
+    rootsPem: trust.pem,
+    lastsUntilMs,
+    authorities: lastingAuthoritiesOf(chains.value, roots, files.chainName ?? files.leafName),
+    rebuildAtMs: Math.min(handoverAtMs, trust.untilMs < period.notAfterMs ? trust.untilMs : Infinity),
+  };
 }
 
 /** Returns the certificate of the key, all certificates of the file, and the key in PKCS#8. */

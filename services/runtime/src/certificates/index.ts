@@ -1,5 +1,4 @@
 export {
-  describeKeyType,
   keyIdOf,
   leafKeyType,
   OpenSslCertificate,
