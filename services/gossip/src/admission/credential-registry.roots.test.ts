@@ -46,7 +46,7 @@ describe('when the trusted roots change (PROTOCOL 5.9)', () => {
     const publish = (sequence: number, ...records: BundleRecord[]) =>
       rig.push(connection, [bundleOf(first, { sequence, records: [...records, sampleRecord(sequence)] })]);
     publish(1, old);
-    return { rig, publish, distrust: (isOfRenewed: boolean) => trusted.delete(isOfRenewed) };
+    return { rig, connection, publish, distrust: (isOfRenewed: boolean) => trusted.delete(isOfRenewed) };
   }
 
   it('an origin stays known if its published credential is valid under the new roots', () => {
@@ -100,6 +100,31 @@ describe('when the trusted roots change (PROTOCOL 5.9)', () => {
     expect(rig.rejectionReasons()).toEqual(['credential-missing', expect.stringMatching(/^credential-/)]);
     expect(rig.all('bundle-merged').map(({ bundle }) => bundle.sequence)).toEqual([1, 4, 5]);
     expect(rig.all('member-forgotten')).toEqual([]);
+  });
+
+  it('a node asks for the bundles of an untrusted origin only if a peer has newer bundles', () => {
+    const { rig, connection, distrust } = rigWithTwoCredentials(0);
+    distrust(false);
+    rig.feed({ type: 'trust-changed' });
+    const prefix = first.publicKey.slice(0, 8);
+    const { incarnation } = rig.all('bundle-merged').find(({ origin }) => origin === first.id)!.bundle;
+    for (const sequence of [1, 2]) {
+      const entries = [{ prefix, incarnation, sequence, fingerprint: 0 }];
+      rig.receive(connection, { type: 'digest', from: prefix, to: prefix, entries });
+    }
+    const replies = rig.messagesTo(connection).filter((message) => message.type === 'digest-reply');
+    expect(replies.map(({ prefixes }) => prefixes.length)).toEqual([0, 1]);
+  });
+
+  it('all stored bundles of an untrusted origin are restored, also if several have its credential', () => {
+    const rig = new CoreRig();
+    rig.credentialFacts = () => null;
+    const bundles = [
+      bundleOf(first, { sequence: 2, records: [old, sampleRecord(2)] }),
+      firstBundleOf(first),
+    ].map((bytes) => ({ bytes, ageMs: 0 }));
+    rig.feed({ type: 'records-restored', bundles, failed: [first.id] });
+    expect(rig.engine.bundlesOf(first.id).map(({ bundle }) => bundle.sequence)).toEqual([2, 1]);
   });
 
   it('a verdict on a replaced credential is ignored', () => {

@@ -233,7 +233,9 @@ export class AntiEntropy {
   /** Whether the peer has bundles that this node lacks, by the same rules. */
   #isBehind(origin: Origin | undefined, entry: DigestEntry): boolean {
     const { origins } = this.#context;
-    if (origin === undefined) return !origins.isPrefixForgotten(entry);
+    // Digests omit an untrusted origin. Only newer bundles of that origin can have a trusted credential (PROTOCOL 5.9).
+    if (origin === undefined)
+      return origins.findByPrefix(entry.prefix)?.isNewer(entry.incarnation, entry.sequence) ?? !origins.isPrefixForgotten(entry);
     if (entry.incarnation !== origin.incarnation) return entry.incarnation > origin.incarnation;
     if (!hasSameRecords(origin, entry)) return true;
     // The reply can only ask for the whole origin. Until a sample is overdue, the next digest of this node fetches just the rest.
