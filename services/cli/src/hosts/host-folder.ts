@@ -103,7 +103,9 @@ export class HostFolder {
   /** The trusted roots, PEM; empty before the host has joined. */
   roots(exceptFile?: string): string {
     const folder = this.settings('node')['STARLING_TRUST_DIR'] ?? '';
-    return rootFilesIn(folder, exceptFile).map((name) => readTextFile(join(folder, name))).join('\n');
+    return rootFilesIn(folder, exceptFile)
+      .map((name) => readTextFile(join(folder, name)))
+      .join('\n');
   }
 
   /** What a TLS client needs to present itself as this host. */

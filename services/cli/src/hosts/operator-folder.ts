@@ -112,7 +112,7 @@ export class OperatorFolder {
     makeFolder(this.file('trust'), 0o700);
     this.#writeJson(operatorKeys, oldKeysFile);
     for (const name of rootFilesIn(old.file('trust'), 'ca.crt'))
-        writeFileAtomically(this.file('trust', name), readTextFile(old.file('trust', name)), 0o644);
+      writeFileAtomically(this.file('trust', name), readTextFile(old.file('trust', name)), 0o644);
     writeFileAtomically(this.file('trust', oldRootFile), readTextFile(old.file('ca.crt')), 0o644);
   }
 

@@ -53,20 +53,25 @@ it('the key tells a renamed host from a stranger that has taken its name', () =>
   expect(text).toContain('now called db-1');
 });
 
-it.each(['web-2-key', 'a later key'])('a host that the network has expelled under %s is invited only by name', (key) => {
-  const revoked = [{ name: 'web-2', node: web2.id, key, atMs: laterMs }];
-  expect(plan([web1], {}, revoked).hosts).toEqual(['web-1']);
-  expect(plan([web1], { hosts: 'web-2' }, revoked)).toMatchObject({
-    hosts: ['web-1', 'web-2'],
-    text: expect.stringMatching(/web-1: [^.]*\n {2}web-2: not in the network, .*web-2 was revoked: .* stays rejected/),
-  });
-  const returned = nodeOf('5', 'web-2', 'new');
-  expect(plan([web1, returned], {}, revoked)).toMatchObject({ hosts: ['web-1'], leftOut: [returned] });
-  expect(plan([web1, returned], { hosts: 'web-2' }, revoked)).toMatchObject({
-    hosts: ['web-1', 'web-2'],
-    text: expect.not.stringContaining('revoked'),
-  });
-});
+it.each(['web-2-key', 'a later key'])(
+  'a host that the network has expelled under %s is invited only by name',
+  (key) => {
+    const revoked = [{ name: 'web-2', node: web2.id, key, atMs: laterMs }];
+    expect(plan([web1], {}, revoked).hosts).toEqual(['web-1']);
+    expect(plan([web1], { hosts: 'web-2' }, revoked)).toMatchObject({
+      hosts: ['web-1', 'web-2'],
+      text: expect.stringMatching(
+        /web-1: [^.]*\n {2}web-2: not in the network, .*web-2 was revoked: .* stays rejected/,
+      ),
+    });
+    const returned = nodeOf('5', 'web-2', 'new');
+    expect(plan([web1, returned], {}, revoked)).toMatchObject({ hosts: ['web-1'], leftOut: [returned] });
+    expect(plan([web1, returned], { hosts: 'web-2' }, revoked)).toMatchObject({
+      hosts: ['web-1', 'web-2'],
+      text: expect.not.stringContaining('revoked'),
+    });
+  },
+);
 
 it('the revocation of a stranger that has taken the name of a host does not expel that host', () => {
   const revoked = [{ name: 'web-2', node: '4'.repeat(64), key: 'other', atMs: laterMs }];

@@ -73,7 +73,9 @@ function judgeCertificate(socket: TLSSocket, own: ClientCertificate): SeedVerdic
     return rejected(
       `has a certificate for ${leaf?.validFrom} to ${leaf?.validTo}, but the clock of this host shows ${new Date().toUTCString()}: correct the clock, or renew that certificate.`,
     );
-  return rejected('has a certificate under a root that this host does not trust: it belongs to another network, or only one of the two hosts has a new root yet.');
+  return rejected(
+    'has a certificate under a root that this host does not trust: it belongs to another network, or only one of the two hosts has a new root yet.',
+  );
 }
 
 function isOwnAddress(address: string): boolean {

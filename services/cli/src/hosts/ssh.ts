@@ -107,7 +107,10 @@ function joinCommand(args: string): string {
 }
 
 /** Passes on standard error as it arrives, because ssh may print a login address there and then wait. */
-export function spawnSsh(args: readonly string[], reject: (error: CommandError) => void): ChildProcessWithoutNullStreams {
+export function spawnSsh(
+  args: readonly string[],
+  reject: (error: CommandError) => void,
+): ChildProcessWithoutNullStreams {
   const child = spawn('ssh', ['-T', ...args]);
   child.stderr.setEncoding('utf8').on('data', (text: string) => process.stderr.write(printableLines(text)));
   return child.once('error', ({ message }) =>

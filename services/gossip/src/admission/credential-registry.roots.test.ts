@@ -119,10 +119,9 @@ describe('when the trusted roots change (PROTOCOL 5.9)', () => {
   it('all stored bundles of an untrusted origin are restored, also if several have its credential', () => {
     const rig = new CoreRig();
     rig.credentialFacts = () => null;
-    const bundles = [
-      bundleOf(first, { sequence: 2, records: [old, sampleRecord(2)] }),
-      firstBundleOf(first),
-    ].map((bytes) => ({ bytes, ageMs: 0 }));
+    const bundles = [bundleOf(first, { sequence: 2, records: [old, sampleRecord(2)] }), firstBundleOf(first)].map(
+      (bytes) => ({ bytes, ageMs: 0 }),
+    );
     rig.feed({ type: 'records-restored', bundles, failed: [first.id] });
     expect(rig.engine.bundlesOf(first.id).map(({ bundle }) => bundle.sequence)).toEqual([2, 1]);
   });

@@ -235,7 +235,10 @@ export class AntiEntropy {
     const { origins } = this.#context;
     // Digests omit an untrusted origin. Only newer bundles of that origin can have a trusted credential (PROTOCOL 5.9).
     if (origin === undefined)
-      return origins.findByPrefix(entry.prefix)?.isNewer(entry.incarnation, entry.sequence) ?? !origins.isPrefixForgotten(entry);
+      return (
+        origins.findByPrefix(entry.prefix)?.isNewer(entry.incarnation, entry.sequence) ??
+        !origins.isPrefixForgotten(entry)
+      );
     if (entry.incarnation !== origin.incarnation) return entry.incarnation > origin.incarnation;
     if (!hasSameRecords(origin, entry)) return true;
     // The reply can only ask for the whole origin. Until a sample is overdue, the next digest of this node fetches just the rest.

@@ -97,7 +97,11 @@ export function checkCertificates(
 }
 
 /** Chooses the chain and the roots that TLS gets. The name and the usages of the leaf are not checked. @throws CertificateError */
-export function buildTls(files: LeafFiles, roots: TrustedRoots, wallMs: number): Omit<Certificates, 'roots' | 'uri' | 'isShared' | 'fingerprint'> & { readonly leaf: OpenSslCertificate } {
+export function buildTls(
+  files: LeafFiles,
+  roots: TrustedRoots,
+  wallMs: number,
+): Omit<Certificates, 'roots' | 'uri' | 'isShared' | 'fingerprint'> & { readonly leaf: OpenSslCertificate } {
   const { leaf, written, keyPem } = readLeaf(files);
   const chains = findChains(leaf, [...written, ...roots.certificates], roots);
   if (!chains.ok)

@@ -20,7 +20,10 @@ export function withEndingAuthorities(
   if (dependents.length === 0) return findings;
   const replaced = dependents.filter((report) => isOnlyAuthorityDue(report, view));
   const groups = [...groupBy(dependents, ({ facts }) => facts['authority']).values()];
-  return [...withoutOwnExpiries(findings, replaced), ...groups.map((group) => completeFinding(draftOf(group, view), view))];
+  return [
+    ...withoutOwnExpiries(findings, replaced),
+    ...groups.map((group) => completeFinding(draftOf(group, view), view)),
+  ];
 }
 
 function endMsOf({ facts }: RuleReport): number {

@@ -23,7 +23,9 @@ export function withFailedRenewals(
   view: FinderView,
   own: () => ExpiryFacts,
 ): readonly Finding[] {
-  const failures = reportsOf(view, expiryRule, own).filter(({ node, facts }) => facts['renewer'] !== undefined && !isAway(node));
+  const failures = reportsOf(view, expiryRule, own).filter(
+    ({ node, facts }) => facts['renewer'] !== undefined && !isAway(node),
+  );
   if (failures.length === 0) return findings;
   return [...withoutOwnExpiries(findings, failures), completeFinding(draftOf(failures, view), view)];
 }
