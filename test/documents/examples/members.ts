@@ -22,7 +22,8 @@ import { cutOffFindings, unexplained } from '../../../services/features/src/memb
 import { membershipFindings } from '../../../services/features/src/members/presence/findings.js';
 import { flappingFindings, outagesKind } from '../../../services/features/src/members/presence/flapping.js';
 import { joiningFindings } from '../../../services/features/src/members/presence/joining.js';
-import { overloadFindings, stallsKind } from '../../../services/features/src/members/presence/overload.js';
+import { overloadFindings } from '../../../services/features/src/members/presence/overload.js';
+import { stallsKind } from '../../../services/features/src/records/stalls.js';
 import { withFailedRenewals } from '../../../services/features/src/members/presence/failed-renewals.js';
 import { ownExpiryFindings } from '../../../services/features/src/members/presence/own-expiry.js';
 import { rejectionFindings } from '../../../services/features/src/members/presence/rejections.js';

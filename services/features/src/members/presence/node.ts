@@ -17,7 +17,7 @@ import { type ExpiryFacts, expiryFactsOf, renewalSettings } from '../../core/rul
 import { daemonSetSettings } from '../../platform/kubernetes/settings.js';
 import { graceSettings } from '../../platform/machine/settings.js';
 import { notificationsKind } from '../../records/notification-records.js';
-import { listeningPeersKind, recentStalls } from '../../records/stalls.js';
+import { listeningPeersKind, recentStalls, stallsKind } from '../../records/stalls.js';
 import { withBlockedRestarts } from './blocked-restarts.js';
 import { catchingUpFindings, withoutAbsencesWhileCatchingUp } from './catching-up.js';
 import { cutOffGraph } from './cut-off.js';
@@ -32,13 +32,7 @@ import { watchLostPeers } from './listening-peers.js';
 import { lostPlaceFindings, nodesOf, ReturningPlaces, withLargestPlaces } from './lost-places.js';
 import { OutageCounter } from './outage-counter.js';
 import { ownExpiryFindings, reconnectMs, withoutOutdatedWarning } from './own-expiry.js';
-import {
-  isExplainedByOverload,
-  overloadFindings,
-  overloadGraph,
-  stallsKind,
-  withOverloadSymptoms,
-} from './overload.js';
+import { isExplainedByOverload, overloadFindings, overloadGraph, withOverloadSymptoms } from './overload.js';
 import { describeRefusal } from './refusals.js';
 import { rejectionFindings, rejectionMemoryMs, type RejectionSeries } from './rejections.js';
 import { Relays } from './relays.js';

@@ -12,8 +12,6 @@ import { patienceMsWith, type Stall, stallLimits, stallsKind } from '../../recor
 import { flappingLimits } from './flapping.js';
 import { quietIf, withQuietIf } from '../../core/quiet.js';
 
-export { type Stall, stallLimits, stallsKind } from '../../records/stalls.js';
-
 const overload = {
   /** Two stalls are no overload, because a hypervisor pauses a machine to take a snapshot, and again to delete it. */
   count: 3,
