@@ -53,8 +53,8 @@ export function withReasonOfReturn(
 ): Finding {
   if (!isAbsence(finding) || finding.cause === 'crash-loop' || node === undefined) return finding;
   // A reboot explains the absence better than a later restart of the node, such as the restart with a new certificate.
-  const last =
-    restarts?.findLast(({ isAfterBoot, atMs }) => isAfterBoot && atMs > startMsOf(finding)) ?? restarts?.at(-1);
+  const boots = restarts?.filter(({ isAfterBoot, atMs }) => isAfterBoot && atMs > startMsOf(finding));
+  const last = boots?.at(-1) ?? restarts?.at(-1);
   const hasKeptRunning = node.incarnation === factsOf(finding).incarnation;
   const reason = hasKeptRunning ? 'the node had not restarted' : last && describeRestart(last);
   if (reason === undefined) return finding;
