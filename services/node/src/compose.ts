@@ -26,6 +26,9 @@ export interface RunningNode {
 
 type Stop = () => Promise<void> | void;
 
+/** In a larger network, a node has so much work that V8's compilers are worth their memory. */
+const maxNodesOfLittleWork = { joining: 100, joined: 500 } as const;
+
 const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')) as {
   version: string;
 };
@@ -107,13 +110,15 @@ async function startParts(base: NodeBase, mode: NodeMode, unsaved: UnsavedFiles,
 
   // The features may cause events while they start.
   let runningMode: RunningMode | null = null;
+  let isCatchingUp = false;
   const { member, engine, driver, view, revoked, memory, setSeeds, kubernetes } = createGossip(base, {
     certificates,
     labels: labels(),
     sample: (nextInMs) => measuring.sampler.sample(nextInMs),
     onMessageCounted: (event) => endpoint.metrics.onEvent(event),
     onEvent: (event, now) => {
-      base.onWork?.(now.monotonicMs);
+      if (event.type === 'catch-up-changed') isCatchingUp = event.isActive;
+      base.onWork?.(now.monotonicMs, view.nodeCount() > maxNodesOfLittleWork[isCatchingUp ? 'joining' : 'joined']);
       endpoint.metrics.onEvent(event);
       features.onEvent(event, now);
       runningMode?.onEvent?.(event, now);

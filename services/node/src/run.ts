@@ -46,8 +46,9 @@ async function main(): Promise<void> {
       process.exitCode = exitCodes.software;
       stopProcess();
     },
-    onWork: (nowMs) => {
-      if (v8Tuning.switchIfBusy(nowMs)) log.info('This node is busy, and now uses more memory to save CPU time');
+    onWork: (nowMs, expectsWork) => {
+      if (v8Tuning.switchIfBusy(nowMs, expectsWork))
+        log.info('This node is busy, and now uses more memory to save CPU time');
     },
     beginLongLoop: () => v8Tuning.beginLongLoop(),
     stopProcess,

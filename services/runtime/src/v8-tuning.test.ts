@@ -50,6 +50,16 @@ it('a busy node returns to little memory after a calm minute, and can become bus
   expect(work(60, 1)).toEqual([3]);
 });
 
+it('a node that expects much work switches at once, and stays busy as long as it expects work', () => {
+  const { flags, tuning } = startTuning();
+  expect([tuning.switchIfBusy(1, true), tuning.switchIfBusy(2, true)]).toEqual([true, false]);
+  expect(flags.splice(0)).toContain('--turbofan');
+  tuning.switchIfBusy(600_000, true);
+  expect(flags).toEqual([]);
+  tuning.switchIfBusy(601_000);
+  expect(flags).toContain('--no-turbofan');
+});
+
 it('a long loop gets the compilers only until its end, and no larger heap', () => {
   const { flags, tuning } = startTuning();
   flags.length = 0;

@@ -76,17 +76,21 @@ export class V8Tuning {
     for (const compiler of this.#compilers) this.#process.setFlag(areOn ? `--${compiler}` : `--no-${compiler}`);
   }
 
-  /** A node calls this method whenever it works, and a gateway on a timer. Returns true when the process becomes busy. */
-  switchIfBusy(nowMs: number): boolean {
+  /**
+   * A node calls this method whenever it works, and a gateway on a timer. Returns true when the process becomes busy.
+   * @param expectsWork makes the process busy at once, and keeps it busy, whatever its CPU time has been
+   */
+  switchIfBusy(nowMs: number, expectsWork = false): boolean {
     const last = this.#lastCheck;
-    if (last !== null && nowMs - last.atMs < checkIntervalMs) return false;
+    const mustSwitch = expectsWork && !this.#isBusy;
+    if (last !== null && nowMs - last.atMs < checkIntervalMs && !mustSwitch) return false;
     const cpuTimeMs = this.#process.cpuTimeMs();
     this.#lastCheck = { atMs: nowMs, cpuTimeMs };
-    this.#switchBackIfCalm(this.#lastCheck);
+    if (!expectsWork) this.#switchBackIfCalm(this.#lastCheck);
     if (last === null || this.#isBusy) return false;
     const allowedCpuMs = busyCoreShare * (nowMs - last.atMs);
     this.#excessCpuMs = Math.max(0, this.#excessCpuMs + cpuTimeMs - last.cpuTimeMs - allowedCpuMs);
-    if (this.#excessCpuMs < burstCpuMs) return false;
+    if (this.#excessCpuMs < burstCpuMs && !expectsWork) return false;
     this.#excessCpuMs = 0;
     this.#periodStart = this.#lastCheck;
     this.#setCompilers(true);

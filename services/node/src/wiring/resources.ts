@@ -13,8 +13,8 @@ export interface ProcessContext {
   readonly logLinesDropped: () => number;
   /** Called when the node cannot continue and must be stopped. */
   readonly onFatalError: (error: Error) => void;
-  /** Called for each event of the engine, with the monotonic time. */
-  readonly onWork?: (nowMs: number) => void;
+  /** Called for each event of the engine, with the monotonic time, and whether the size of the network means much work. */
+  readonly onWork?: (nowMs: number, expectsWork: boolean) => void;
   /** Turns on V8's compilers until the returned function is called. */
   readonly beginLongLoop?: () => () => void;
   /** Stops the node as a signal does. A SIGTERM that follows is not a second signal, which would end the process at once. */
