@@ -255,6 +255,28 @@ it('a reader causes no computation while the node catches up with a large networ
   expect(state.computations).toBe(1);
 });
 
+it('a node computes its findings every 30 s among 1,000 machines whose state does not change', async () => {
+  const { state, view, pass, time } = await startNode();
+  view.nodeCount = () => 1_000;
+  for (let second = 0; second < 300; second++) {
+    await pass(1);
+    await time.advance(1_000);
+  }
+  expect(state.computations).toBe(10);
+});
+
+it('the members that a joining node downloads cause no computation each second', async () => {
+  const { state, apply, findings, pass } = await startNode();
+  apply({ type: 'catch-up-changed', isActive: true });
+  findings.current();
+  findings.hasStateChanged = true;
+  await pass(5);
+  expect(state.computations).toBe(1);
+  apply({ type: 'catch-up-changed', isActive: false });
+  await pass(1);
+  expect(state.computations).toBe(2);
+});
+
 it('a slowed node waits longer after a change before it computes its findings', async () => {
   const { state, findings, keeper, pass } = await startNode();
   findings.current();

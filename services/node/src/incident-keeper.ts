@@ -21,6 +21,7 @@ const pauses = {
   afterRead: { minMs: 1_000, msPerNode: 0.5 },
   afterChange: { minMs: 1_000, msPerNode: 3 },
   otherwise: { minMs: 10_000, msPerNode: 10 },
+  otherwiseInLargeNetwork: { minMs: 30_000, msPerNode: 10 },
 } as const;
 /** The pause between two computations grows with the findings. A sender's notifier does not wait for this pause. */
 const pauseMsPerFinding = 20;
@@ -97,7 +98,10 @@ export class IncidentKeeper {
   }
 
   get #pauseMs(): number {
-    return this.#pauseOf(this.#findings.hasStateChanged ? 'afterChange' : 'otherwise');
+    // Each member that a joining node downloads is a change of state, and the download needs the CPU time.
+    if (this.#findings.hasStateChanged && this.#view.asOf().catchingUpSince === undefined)
+      return this.#pauseOf('afterChange');
+    return this.#pauseOf(this.#findings.isLarge ? 'otherwiseInLargeNetwork' : 'otherwise');
   }
 
   #pauseOf(reason: keyof typeof pauses): number {
