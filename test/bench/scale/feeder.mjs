@@ -12,6 +12,9 @@ import { lastTurnMs, pacesOf } from './pace.mjs';
 import { openPeer } from './peer.mjs';
 import { routeOf } from './routes.mjs';
 
+/** The measured node relays a bundle well within this time, so that its children do not prune it. */
+const childRepairMs = 10_000;
+
 process.on('disconnect', () => process.exit());
 process.send('started');
 const [{ machines: count, ports, nodeId, bundles, authority }] = await once(process, 'message');
@@ -104,7 +107,11 @@ function publish(index, nowMs) {
   const children = routes.get(machines[index])?.children ?? [];
   const receivers = peers.filter((peer) => !children.includes(peer));
   publishedAtMs[index] = nowMs;
-  deliver('eager', machines[index].publish(nowMs), receivers);
+  const bundle = machines[index].publish(nowMs);
+  deliver('eager', bundle, receivers);
+  // A real child fetches a missing bundle from its other peers. Without that source, a node that has lost its parent and
+  // grafts two of its children would get no answer, and would call a healthy machine failed.
+  if (children.length > 0) setTimeout(() => deliver('anti-entropy', bundle, children), childRepairMs);
 }
 
 function deliver(path, { atMs, bytes }, receivers) {
