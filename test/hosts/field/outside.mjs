@@ -11,6 +11,7 @@ const print = (event) => console.log(JSON.stringify(event));
 
 http
   .createServer(async (request, response) => {
+    if (request.url === '/heartbeat') return response.end('ok');
     const body = await json(request).catch(() => null);
     if (body === null) return response.writeHead(400).end();
     // The blocks split a headline between a title and a body, whereas this field has each sentence whole.

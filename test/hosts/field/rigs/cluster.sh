@@ -45,11 +45,14 @@ build_product() {
   for target in node ui; do "$cluster" build -t "localhost/starling-$target:$version" --layers=false --target $target "$context"; done
 }
 
+# Prints the address at which pods reach the chat.
+outside_address() { kubectl get endpointslice kubernetes --output 'jsonpath={.endpoints[0].addresses[0]}'; }
+
 # install_chart [OPTION OF HELM...]
 install_chart() {
   local address
   build_product
-  address=$(kubectl get endpointslice kubernetes --output 'jsonpath={.endpoints[0].addresses[0]}')
+  address=$(outside_address)
   outside helm install starling "$product/charts/starling" --namespace starling --create-namespace --wait "$@" --values - <<END
 node: { notify: { addresses: ["slack:http://$address:9099/"] }, logs: $has_logs }
 policy: $(<"$state/policy.json")

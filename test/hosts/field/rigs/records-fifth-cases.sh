@@ -53,7 +53,7 @@ case_local_traffic_policy() { kubectl --namespace traefik patch service "$namesp
 
 # Ordinary acts
 
-case_offer_withdrawn() { request "${namespace#records-}" v1/buckets/site/collections/news/records/offer -X DELETE; }
+case_offer_withdrawn() { request "${namespace#records-}" v1/buckets/site/collections/news/records/offer -m 60 -X DELETE; }
 
 case_release_rolled_back() {
   in_site set env deployment/api KINTO_PROJECT_NAME=records
