@@ -4,7 +4,7 @@
  */
 import { factsOf, type Finding, startMsOf } from '@starling/contract';
 import { isAbsence, isHarm } from '../../core/finding-kinds.js';
-import type { Exception, NamedException } from '../../core/exceptions.js';
+import type { Exception } from '../../core/exceptions.js';
 
 /** A check or workload that a message has named as at risk needs no update if it fails within this time. */
 const atRiskMs = 60_000;
@@ -96,14 +96,3 @@ export const confirmationIsNotWorse: Exception<{ readonly wasSuspected: boolean 
   mends: 'Story: a closed port that was told as a suspicion sends nothing when its rule fires',
   applies: ({ wasSuspected }) => wasSuspected,
 };
-
-export const notifierExceptions: readonly NamedException[] = [
-  absenceAwaitsLateNodes,
-  lostPlaceAwaitsItsChecks,
-  warningAwaitsConfirmation,
-  victimEndsWithKnownCause,
-  guessedVictimIsNews,
-  predictedHarmIsNoNews,
-  movedHarmIsNews,
-  confirmationIsNotWorse,
-];

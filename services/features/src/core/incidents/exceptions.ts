@@ -4,7 +4,7 @@
  */
 import { factsOf, type Finding, isPartOfCause } from '@starling/contract';
 import { isLateness, kindOf } from '../finding-kinds.js';
-import type { Exception, NamedException } from '../exceptions.js';
+import type { Exception } from '../exceptions.js';
 import { incidentLabelOf, type Problem } from './problem.js';
 
 /** People have got the id of an incident that has lasted this long. */
@@ -102,13 +102,3 @@ export const restartContinuesIncident: Exception<{ readonly former: Finding; rea
     return hadEnded && factsOf(next).symptom !== undefined && (isPartOfCause(next, former) || isErrorOfClient);
   },
 };
-
-export const trackerExceptions: readonly NamedException[] = [
-  restartContinuesIncident,
-  pausedVictimStaysQuiet,
-  silenceOutlastsCause,
-  muteOutlastsReboot,
-  latenessExplainsNothing,
-  refutedLinkEndsAtOnce,
-  ...idExceptions,
-];
