@@ -1,12 +1,5 @@
 /** What the node needs of the network. Other programs use the smaller door in library/. */
-export {
-  type CertificateSource,
-  checkNodeCertificates,
-  createCertificateSource,
-  type NodeCertificates,
-  openFilesSource,
-  type SourceOptions,
-} from './certificates/certificate-source.js';
+export * from './certificates/certificate-source.js';
 export { clusterTagOf, makeCredential, verifyCredential } from './certificates/credential.js';
 export type { RevocationFilter } from './certificates/revoked.js';
 export { type Clock, createRandom, systemClock, systemScheduler, timerDelays } from './clock.js';

@@ -34,19 +34,7 @@ export { type RejectionReason, rejectionReasons } from './rejection-reason.js';
 export { kinds } from './released-kinds.js';
 export type { Result } from './result.js';
 export * from './revocations.js';
-export {
-  decodeSample,
-  decodeSlowSample,
-  descriptorSequenceOf,
-  encodeSample,
-  encodeSlowSample,
-  fromMultiple,
-  type Sample,
-  type SlowSample,
-  toMultiple,
-  viewDigestBytes,
-  pickMultiples,
-} from './sample.js';
+export * from './sample.js';
 export * from './seed-list.js';
 export * from './signature.js';
 export * from './spiffe-id.js';
