@@ -111,9 +111,13 @@ export function describeStart(
   return since === null ? undefined : formatTime(causeSince ?? since, now);
 }
 
-/** `node-2` comes before `node-10`. */
+/** `node-2` comes before `node-10`. The collator is created on first use, because its tables take memory. */
+export function compareNumerically(a: string, b: string): number {
+  return (collator ??= new Intl.Collator('en', { numeric: true })).compare(a, b);
+}
+
 export function compareNames(a: { readonly name: string }, b: { readonly name: string }): number {
-  return (collator ??= new Intl.Collator('en', { numeric: true })).compare(a.name, b.name);
+  return compareNumerically(a.name, b.name);
 }
 
 /** `node-1, node-2, node-3 and 4 more` */

@@ -9,3 +9,9 @@ export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) =>
   }
   return groups;
 }
+
+/** Lists the first item of each group, then the second item of each group, and so on. */
+export function inTurns<Item>(items: readonly Item[], groupOf: (item: Item) => string): Item[] {
+  const ranked = [...groupBy(items, groupOf).values()].flatMap((group) => group.map((item, rank) => ({ item, rank })));
+  return ranked.sort((a, b) => a.rank - b.rank).map(({ item }) => item);
+}

@@ -89,3 +89,8 @@ function clientProblem(code: string | undefined): Problem {
   if (code === 'ERR_HTTP_REQUEST_TIMEOUT') return problem('request-timeout', 'Send the whole request at once.');
   return problem('malformed-request', 'This is not HTTP/1.1.');
 }
+
+/** @throws ProblemError that tells the client what is wrong with its request */
+export function rejectRequest(detail: string): never {
+  throw new ProblemError('malformed-request', detail);
+}

@@ -4,6 +4,7 @@
  */
 import { printable } from './printable.js';
 import type { Finding } from './types.js';
+import { minuteMs } from './times.js';
 
 interface Explanation {
   /** Why no message is sent, in one full sentence without Markdown. */
@@ -30,8 +31,6 @@ interface WaitingReason extends Explanation {
 
 export type QuietReason = LastingReason | WaitingReason;
 export type QuietReasonName = keyof typeof table;
-
-const minuteMs = 60_000;
 
 const table = {
   muted: {

@@ -2,8 +2,8 @@
 import { printable } from './printable.js';
 import { formatCount, formatSpan } from './quantities.js';
 import type { SummaryEntry, SummaryResponse } from './routes/summary.js';
+import { dayMs } from './times.js';
 
-const dayMs = 86_400_000;
 const unambiguousAgeMs = 300 * dayMs;
 const messageTexts = {
   sent: 'message sent',
@@ -113,6 +113,6 @@ function rankOf({ incident }: SummaryEntry): number {
   return 2 * Number(incident?.isHarm) + Number(incident?.severity === 'critical');
 }
 
-function countOf(count: number, noun: string): string {
+export function countOf(count: number, noun: string): string {
   return `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
 }

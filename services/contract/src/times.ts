@@ -4,9 +4,11 @@
 export type Parsed<Value> =
   { readonly ok: true; readonly value: Value } | { readonly ok: false; readonly reason: string };
 
-const minuteMs = 60_000;
-const hourMs = 60 * minuteMs;
-const dayMs = 24 * hourMs;
+export const minuteMs = 60_000;
+export const hourMs = 60 * minuteMs;
+export const dayMs = 24 * hourMs;
+/** The latest timestamp that a JavaScript `Date` can represent. */
+export const maxTimeMs = 8.64e15;
 
 /** From the largest unit to the smallest. A capital M is no unit, because it stands for months in some tools. */
 const durationUnits: readonly (readonly [spellings: RegExp, ms: number])[] = [

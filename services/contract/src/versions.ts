@@ -1,7 +1,8 @@
 /** Which versions of Starling the nodes run, so that an operator sees which nodes still need an upgrade. */
-import { listOf } from './finding-text.js';
+import { compareNumerically, listOf } from './finding-text.js';
 import { printable } from './printable.js';
 import type { NodeSummary } from './types.js';
+import { groupBy } from './group-by.js';
 
 export interface VersionGroup {
   readonly version: string;
@@ -11,27 +12,15 @@ export interface VersionGroup {
 
 /** The number of versions that a sentence names. Each node states its own version, so there could be thousands. */
 const maxNamedVersions = 4;
-let collator: Intl.Collator | undefined;
-
-/** The collator is created on first use, because its tables take memory that a network with one version never needs. */
-function compareNumerically(a: string, b: string): number {
-  return (collator ??= new Intl.Collator('en', { numeric: true })).compare(a, b);
-}
 
 /**
  * Groups the running nodes by version, newest version first. Absent nodes do not count, since nobody knows with which
  * version they will return. Neither do nodes whose version has not arrived yet.
  */
 export function groupByVersion(nodes: readonly Pick<NodeSummary, 'name' | 'state' | 'version'>[]): VersionGroup[] {
-  const namesByVersion = new Map<string, string[]>();
-  for (const { name, state, version } of nodes) {
-    if (version === '' || state === 'failed' || state === 'left') continue;
-    const names = namesByVersion.get(version) ?? [];
-    names.push(name);
-    namesByVersion.set(version, names);
-  }
-  return [...namesByVersion]
-    .map(([version, names]) => ({ version, names }))
+  const running = nodes.filter(({ state, version }) => version !== '' && state !== 'failed' && state !== 'left');
+  return [...groupBy(running, ({ version }) => version)]
+    .map(([version, group]) => ({ version, names: group.map(({ name }) => name) }))
     .sort((a, b) => compareNumerically(b.version, a.version));
 }
 
