@@ -6,12 +6,13 @@ import type { NodeId } from '@starling/gossip';
 import type { TlsCertificates } from '@starling/runtime/certificates';
 import { afterEach, beforeAll, beforeEach } from 'vitest';
 import WebSocket from 'ws';
-import { type Api, type ApiOptions, startApi } from '../../services/node/src/api/api.js';
+import { startApi } from '../../services/node/src/api/api.js';
 import { NetworkState } from '../../services/node/src/view/network-state.js';
 import { type IssuedLeaf, type TestAuthority, createTestAuthority } from './authority.js';
 import { FakeCore } from './fake-core.js';
 import { sendRequest } from './http-response.js';
 import { findingsOfView } from './network-view.js';
+import type { Api, ApiOptions } from '../../services/node/src/api/api-types.js';
 
 export const host = '127.0.0.1';
 /** The answering node. */

@@ -6,7 +6,6 @@ import { readTextFile } from '@starling/runtime';
 import { expect, it, onTestFinished } from 'vitest';
 import { editTextFile } from './edited-file.js';
 import { updateSettingsFile } from './hosts/settings-file.js';
-import { savePolicyFile } from './policy/editing.js';
 import { readPolicyFile } from './policy/policy-file.js';
 
 function fileWith(content: string | Buffer): string {
@@ -32,10 +31,10 @@ it.each<[string, (text: string) => Buffer]>([
 ])('a policy with %s gains one line, and has its old bytes after the removal', async (_title, save) => {
   const file = fileWith(save(before));
   const added = await addCheck(await readPolicyFile(file), 'shop', { url: 'tcp://shop:1' });
-  if (added.ok) savePolicyFile(file, added.value);
+  if (added.ok) editTextFile(file, added.value.text);
   expect(fs.readFileSync(file)).toEqual(save(after));
   const removed = await removeCheck(await readPolicyFile(file), 'shop');
-  if (removed.ok) savePolicyFile(file, removed.value);
+  if (removed.ok) editTextFile(file, removed.value.text);
   expect(fs.readFileSync(file)).toEqual(save(before));
 });
 

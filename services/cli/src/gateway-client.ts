@@ -2,12 +2,13 @@
 import { userInfo } from 'node:os';
 import { isAbsolute } from 'node:path';
 import {
-  type Problem,
   compileValidator,
   formatPerson,
+  parseJson,
   personHeader,
   printable,
   problem,
+  type Problem,
   schemas,
 } from '@starling/contract';
 import type { Dispatcher, RequestInit } from 'undici';
@@ -232,12 +233,4 @@ function reasonOf(error: Error, timeoutMs: number): string {
     cause instanceof AggregateError ? cause.errors.map((one: Error) => one.message).join(', ') : cause.message;
   const code = 'code' in cause ? String(cause.code) : '';
   return text.includes(code) ? text : `${text} (${code})`;
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

@@ -48,7 +48,7 @@ export * from './status-findings.js';
 export * from './members/revocations/record.js';
 export * from './core/seed-list.js';
 export * from './alerting/notifications/page-record.js';
-export { type EntrySigner, type ReplicatedEntry, signEntry, signingInputOfEntry } from './core/replicated/entries.js';
+export { type EntrySigner, type ReplicatedEntry, signEntry, signingInputOfEntry } from '@starling/gossip/format';
 
 // Release 0.3.0 exported the table of finding kinds under these names.
 export type { FaultClass as CauseClass, FindingKind as Cause, FindingKinds as Causes } from './core/finding-kind.js';

@@ -2,10 +2,17 @@
 import { readFileSync } from 'node:fs';
 import { openMachine, openSystemHost, withOwnAddress } from '@starling/features/node';
 import { formatHostPort } from '@starling/runtime';
-import { createRandom, openIdentity, readSeeds, StateFile, systemClock, systemScheduler } from '@starling/network';
+import {
+  createRandom,
+  openIdentity,
+  readSeeds,
+  StateFile,
+  systemClock,
+  systemScheduler,
+  withListenErrors,
+} from '@starling/network';
 import { blockFilesIn } from './block-files.js';
 import { DeprecatedFields } from './api/deprecated-fields.js';
-import { withListenErrors } from './errors.js';
 import type { Settings } from './own-settings.js';
 import { telemetryOnlyMode } from './telemetry-only.js';
 import { UnsavedFiles } from './unsaved-files.js';
@@ -111,7 +118,7 @@ async function startParts(base: NodeBase, mode: NodeMode, unsaved: UnsavedFiles,
   // The features may cause events while they start.
   let runningMode: RunningMode | null = null;
   let isCatchingUp = false;
-  const { member, engine, driver, view, revoked, memory, setSeeds, kubernetes } = createGossip(base, {
+  const { member, view, kubernetes } = createGossip(base, {
     certificates,
     labels: labels(),
     sample: (nextInMs) => measuring.sampler.sample(nextInMs),
@@ -127,8 +134,8 @@ async function startParts(base: NodeBase, mode: NodeMode, unsaved: UnsavedFiles,
   onStop(() => kubernetes?.stop());
 
   const { registry } = endpoint.metrics;
-  const dependencies = { member, labels, engine, driver, view, memory, revoked, setSeeds, certificates, registry };
-  runningMode = await mode.start(base, features, dependencies, onStop);
+  const { engine, driver, memory, revoked } = member;
+  runningMode = await mode.start(base, features, { member, view, labels, certificates, registry }, onStop);
   const { findings, checks } = runningMode;
 
   const deprecated = settings.deprecatedFields ? new DeprecatedFields(view, clock) : undefined;

@@ -1,5 +1,4 @@
 /** The errors of the node, with messages for the operator. */
-export { exitCodes, StartError, withListenErrors } from '@starling/network';
 
 /** The Kubernetes API refused a request, or did not answer. The message is for operators. */
 export class ApiServerError extends Error {

@@ -12,8 +12,9 @@ import {
   type LoggedIncident,
   parseIncidents,
 } from '@starling/features';
-import type { Findings, Scheduler, StoredFile, StoredFileOptions, Task } from '@starling/features/node';
+import type { Findings } from '@starling/features/node';
 import type { Now } from '@starling/gossip';
+import type { Scheduler, StoredFile, StoredFileOptions, Task } from '@starling/runtime';
 
 const maxBytes = 64 * 2 ** 20;
 /** Computing the findings visits every node, so the pauses grow with the network. */

@@ -1,16 +1,8 @@
 /** Keeps an error in one feature from ending the node or hiding the findings of the others. */
 import type { FinderView, FindingDraft } from '@starling/features';
-import {
-  type FeatureContext,
-  type Needs,
-  openState,
-  type RunningFeature,
-  type Started,
-  type State,
-  TaskGroup,
-} from '@starling/features/node';
+import type { FeatureContext, Needs, RunningFeature, Started } from '@starling/features/node';
 import type { NodeId, Now } from '@starling/gossip';
-import type { Log } from '@starling/runtime';
+import { type Log, openState, type State, TaskGroup } from '@starling/runtime';
 
 /** The parts of the context of which each feature has its own instance. */
 export type IsolatedParts = Pick<FeatureContext, 'guard' | 'scheduler' | 'state'>;

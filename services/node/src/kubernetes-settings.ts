@@ -29,8 +29,15 @@ export const discoverySettingDefinitions = {
 
 export interface KubernetesSettings {
   readonly namespace: string;
+  /** The headless service whose EndpointSlices are watched. */
   readonly service: string;
-  readonly absences: { readonly podSelector: string; readonly statefulSet: string | null } | null;
+  /** Null: reasons of absence are not tracked. */
+  readonly absences: {
+    /** Label selector of the pods that run nodes. */
+    readonly podSelector: string;
+    /** Null when the pods belong to no StatefulSet. */
+    readonly statefulSet: string | null;
+  } | null;
 }
 
 export function readKubernetes(

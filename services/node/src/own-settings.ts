@@ -2,9 +2,15 @@
  * The settings of the node itself, and the reading of all settings from the environment and from flags. All errors are
  * reported together. A value that no operator would change is a constant in a limits file instead.
  */
-import { type SettingTable, readCollectorNames, withoutQuery } from '@starling/features/node';
+import {
+  isLoopback,
+  readCollectorNames,
+  type SettingTable,
+  type UserMetricSources,
+  withoutQuery,
+} from '@starling/features/node';
 import { modeLabel, type Result } from '@starling/gossip';
-import { networkSettingDefinitions, type NetworkSettings, readNetworkSettings } from '@starling/network';
+import { networkSettingDefinitions, type NetworkSettings, readNetworkSettings, StartError } from '@starling/network';
 import { hostName, isLoopbackName } from '@starling/contract';
 import {
   describeIgnoredSettings,
@@ -26,7 +32,6 @@ import {
   variableOf,
 } from '@starling/runtime';
 import { type ApiSettings, apiSettingDefinitions, apiSettingsOf } from './api-settings.js';
-import { StartError } from './errors.js';
 import {
   discoverySettingDefinitions,
   kubernetesName,
@@ -219,12 +224,7 @@ export interface TelemetrySettings {
   /** The path of its socket. */
   readonly mountHelper: string | null;
   readonly isHostRootPartial: boolean;
-  readonly userMetrics: {
-    readonly directory: string | null;
-    readonly exporters: readonly string[];
-    /** Names of the metrics to take from the exporters. */
-    readonly selected: readonly string[];
-  };
+  readonly userMetrics: UserMetricSources;
 }
 
 export interface Settings extends NetworkSettings {
@@ -339,8 +339,4 @@ function readCertificates(values: Values, errors: string[]): CertificateSettings
   const [group = '', kind = '', name = ''] = issuer.split('/');
   const subject = values.requestCommonName === null ? {} : { commonName: values.requestCommonName };
   return { source, pod, podUid, namespace, issuer: { group, kind, name }, durationMs, anchors, ...subject };
-}
-
-function isLoopback(host: string): boolean {
-  return host === '::1' || host.startsWith('127.');
 }

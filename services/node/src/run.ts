@@ -1,9 +1,9 @@
 /** Runs one node until a signal or a fatal error stops it. */
 import { setTimeout } from 'node:timers/promises';
+import { exitCodes, StartError } from '@starling/network';
 import { createLog, ignoreSignals, LogOutput, settingsHelp, skippedSignals, V8Tuning } from '@starling/runtime';
 import closeWithGrace from 'close-with-grace';
 import { composeNode } from './compose.js';
-import { exitCodes, StartError } from './errors.js';
 import { asksForTelemetryOnly, withoutSecrets } from './own-settings.js';
 import { readTelemetryOnlySettings } from './telemetry-only.js';
 

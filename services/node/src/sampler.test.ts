@@ -1,5 +1,5 @@
-import { TimerScheduler } from '@starling/features/node';
 import { type Input, limits } from '@starling/gossip';
+import { TimerScheduler } from '@starling/runtime';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Sampler } from './sampler.js';
 import { readerAt } from '../../features/src/host/metrics/machine.fixture.js';

@@ -2,15 +2,10 @@
  * Turns readings of the machine into inputs of the engine: samples, and a new descriptor when the metrics changed.
  * To publish a new metric, see telemetry/collector.ts.
  */
-import {
-  type Scheduler,
-  type Task,
-  type RankedReading as Reading,
-  selectionKeyOf,
-  selectSeries,
-} from '@starling/features/node';
+import { type RankedReading as Reading, selectionKeyOf, selectSeries } from '@starling/features/node';
 import { isDeepStrictEqual } from 'node:util';
 import { type Descriptor, type Input, limits, type MetricDefinition, metricId } from '@starling/gossip';
+import type { Scheduler, Task } from '@starling/runtime';
 
 export interface SamplerOptions {
   /** Metrics that change each second. */

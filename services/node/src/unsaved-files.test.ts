@@ -1,4 +1,4 @@
-import { TimerScheduler } from '@starling/features/node';
+import { TimerScheduler } from '@starling/runtime';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { MemoryBlocks } from '../../features/src/core/block-storage.fixture.js';
 import { UnsavedFiles } from './unsaved-files.js';

@@ -2,16 +2,9 @@
  * Watches the writes to all files of the data directory. Repeats a write that has failed, and reports the files whose writes
  * fail or hang as a metric for the rule `state-unsaved`.
  */
-import {
-  type BlockFile,
-  type BlockStorage,
-  type Reading,
-  type Scheduler,
-  type StoredFile,
-  type StoredFileOptions,
-  withDeadline,
-} from '@starling/features/node';
+import type { BlockFile, BlockStorage, Reading } from '@starling/features/node';
 import type { MetricDefinition } from '@starling/gossip';
+import { type Scheduler, type StoredFile, type StoredFileOptions, withDeadline } from '@starling/runtime';
 
 type Storage = (options: StoredFileOptions) => StoredFile;
 type WatchedFile = Pick<StoredFile, 'hasWriteError'>;

@@ -1,5 +1,5 @@
 import { type DestinationStream, type Level, type Logger, pino, stdTimeFunctions } from 'pino';
-import { printable } from '@starling/contract/basics';
+import { parseJson, printable } from '@starling/contract/basics';
 
 export type Log = Logger;
 export type { Level };
@@ -34,10 +34,6 @@ function prettyLine(line: string): string {
 }
 
 function parse(line: string): Record<string, unknown> | null {
-  try {
-    const value: unknown = JSON.parse(line);
-    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : null;
-  } catch {
-    return null;
-  }
+  const value = parseJson(line);
+  return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : null;
 }

@@ -2,14 +2,10 @@
  * The only readers of durations, times and sizes. Flags, settings, queries and files all use these readers, so a spelling
  * that works in one place works everywhere. Each reader also accepts the form in which Starling prints the quantity.
  */
-import { parseDuration } from '@starling/contract/basics';
+import { dayMs, hourMs, minuteMs, parseDuration } from '@starling/contract/basics';
 import type { Result } from '@starling/gossip/format';
 
 export { parseDuration, parseTimeAgo, readTime } from '@starling/contract/basics';
-
-const minuteMs = 60_000;
-const hourMs = 60 * minuteMs;
-const dayMs = 24 * hourMs;
 
 /** Returns a reader for durations within the given range. The reader's value is in milliseconds. */
 export function readDuration(minMs: number, maxMs: number): (text: string) => Result<number> {

@@ -3,17 +3,15 @@
  * signatures of its gossip are made up.
  */
 import { kubernetesClusterLabel, type RouteHandlers } from '@starling/contract';
-import { openMachine, TimerScheduler } from '@starling/features/node';
+import { openMachine } from '@starling/features/node';
 import { decodeCredential, seededRandom } from '@starling/gossip';
-import { createLog } from '@starling/runtime';
+import type { NodeCertificates } from '@starling/network';
+import { createLog, type StoredFile, type StoredFileOptions, TimerScheduler } from '@starling/runtime';
 import { MemoryBlocks } from '../../../services/features/src/core/block-storage.fixture.js';
 import type { OwnNode } from '../../../services/features/src/core/feature.js';
-import type { StoredFile, StoredFileOptions } from '../../../services/features/src/core/state.js';
 import { routeHandlers } from '../../../services/node/src/api/api-server.js';
-import type { ApiOptions } from '../../../services/node/src/api/api.js';
 import { jsonPieces } from '../../../services/node/src/api/json-body.js';
 import { clusterTagOf } from '../../../services/network/src/certificates/credential.js';
-import type { NodeCertificates } from '../../../services/node/src/certificates/certificates.js';
 import { type RunningProgram, startProgram } from '../../../services/network/src/library/program.js';
 import { type RunningNode, startNode } from '../../../services/node/src/compose.js';
 import { monitorMode } from '../../../services/node/src/monitor.js';
@@ -35,6 +33,7 @@ import { probesOf } from './probes.js';
 import { Service } from './service.js';
 import { type Duration, epochMs, toMs, type VirtualProcess } from './time.js';
 import { FleetTransport, gossipPort } from './transport.js';
+import type { ApiOptions } from '../../../services/node/src/api/api-types.js';
 
 /** STARLING_TEST_WITHOUT switches one exception of the logic of causes off, to show that its story then fails. */
 const omittedException = process.env['STARLING_TEST_WITHOUT'];

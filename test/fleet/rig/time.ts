@@ -4,8 +4,8 @@
  */
 import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers/promises';
-import type { Task } from '@starling/features/node';
 import type { Now } from '@starling/gossip';
+import type { Task } from '@starling/runtime';
 import { EventQueue } from '../../protocol/simulator/src/event-queue.js';
 
 export type { Task };

@@ -1,6 +1,6 @@
 /** The gossip transport of the fleet. It behaves like QUIC, and measures its links with the real echo protocol. */
-import type { LinkReading, LostTime, PacketCount, ProbeResult, ProbeType } from '@starling/features/node';
 import type { Address, Channel, ConnectionEndCause, ConnectionId, PeerCertificate } from '@starling/gossip';
+import type { LinkReading, LostTime, PacketCount, ProbeResult, ProbeType } from '@starling/runtime';
 import { Echo, increaseOf, isEcho } from '../../../services/network/src/transport/echo.js';
 import { transportLimits } from '../../../services/network/src/transport/transport-limits.js';
 import {

@@ -1,13 +1,9 @@
 /** An attacker in a pod requests certificates: the admission policies refuse foreign names, and names that they cannot see do no harm. */
 import { X509Certificate } from 'node:crypto';
 import type { NodeDetail } from '@starling/contract';
+import { clusterTagOf, makeCredential, verifyCredential } from '@starling/network';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { TrustedRoots } from '../../../services/runtime/src/certificates/trusted-roots.js';
-import {
-  clusterTagOf,
-  makeCredential,
-  verifyCredential,
-} from '../../../services/node/src/certificates/certificates.js';
 import { manifestOf } from '../../../services/node/src/certificates/request/submission.js';
 import { makeSigningRequest } from '../../../services/node/src/certificates/request/request.js';
 import { kubectl, nodePods, run } from './support/kubectl.js';

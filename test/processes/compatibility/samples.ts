@@ -8,7 +8,9 @@ import { sign } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { AddressMemory } from '@starling/runtime';
+import type { EntryDraft, ReplicatedEntry } from '@starling/gossip/format';
+import type { Replica } from '@starling/network/replicated';
+import { AddressMemory, type StoredFile } from '@starling/runtime';
 import { expect, onTestFinished } from 'vitest';
 import { formatInvitation, type Invitation, parseInvitation } from '../../../services/cli/src/hosts/invitation.js';
 import { operatorIdOf } from '../../../services/cli/src/hosts/keys.js';
@@ -46,21 +48,16 @@ import { movedChatsFile } from '../../../services/features/src/alerting/notifica
 import { sightFile } from '../../../services/features/src/alerting/gaps/node.js';
 import { welcomedFile } from '../../../services/features/src/alerting/notifications/welcome.js';
 import { containerRunsFile } from '../../../services/features/src/host/docker/stored.js';
-import type { StoredFile } from '../../../services/features/src/core/feature.js';
 import { openHistory } from '../../../services/features/src/past/history/history.js';
 import { type HistoryFiles, HistoryStore } from '../../../services/features/src/past/history/history-store.js';
 import { formatIncidents, parseIncidents } from '../../../services/features/src/core/incidents/stored-incidents.js';
 import { LongHistory } from '../../../services/features/src/past/history/long/long-history.js';
 import { packPolicy, unpackPolicy } from '../../../services/features/src/core/policy/packing.js';
 import { policyEntryKey, policyKind } from '../../../services/features/src/core/policy/record.js';
-import type {
-  EntryDraft,
-  ReplicatedEntry,
-  ReplicatedKind,
-} from '../../../services/features/src/core/replicated/entries.js';
+import type { ReplicatedKind } from '../../../services/features/src/core/replicated/entries.js';
 import { openState } from '../../../services/features/src/core/state.js';
 import { VirtualTime } from '../../../services/features/src/platform/virtual-time.fixture.js';
-import { type Replica, type ReplicaContext, replicate } from '../../../services/features/src/core/replicated/node.js';
+import { type ReplicaContext, replicate } from '../../../services/features/src/core/replicated/node.js';
 import { evidenceFile, notesFile } from '../../../services/features/src/past/reports/kept.js';
 import { decodeNote, encodeNote, incidentNotesKind } from '../../../services/features/src/past/reports/record.js';
 import { peaksFile } from '../../../services/features/src/host/forecasts/stored-peaks.js';

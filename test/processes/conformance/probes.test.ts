@@ -1,6 +1,6 @@
 /** Echoes and probes, with real sockets. */
 import { type AddressInfo, connect as connectTcp, createServer } from 'node:net';
-import type { ProbeType } from '@starling/features/node';
+import type { ProbeType } from '@starling/runtime';
 import { expect, it, onTestFinished } from 'vitest';
 import { probe } from '../../../services/network/src/transport/probes.js';
 import { createTestAuthority } from '../../support/authority.js';

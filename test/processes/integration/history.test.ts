@@ -2,7 +2,7 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HistoryResponse } from '@starling/contract';
-import type { StoredFileOptions } from '@starling/features/node';
+import type { StoredFileOptions } from '@starling/runtime';
 import { afterEach, expect, it, vi } from 'vitest';
 import { main } from '../../../services/cli/src/main.js';
 import { openHistory } from '../../../services/features/src/past/history/history.js';

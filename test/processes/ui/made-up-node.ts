@@ -24,9 +24,10 @@ import { ConditionMonitor } from '../../../services/features/src/core/rules/cond
 import { defaultRules } from '../../../services/features/src/core/rules/rules.js';
 import { TimeLeft } from '../../../services/features/src/host/forecasts/time-left.js';
 import type { NodeProof } from '../../../services/node/src/network-reader.js';
-import { gauge, type Reading, rounding } from '../../../services/features/src/host/metrics/reading.js';
+import { gauge, rounding } from '../../../services/features/src/host/metrics/reading.js';
 import { keyOfSeed } from '../../support/seeded-key.js';
 import { fastMetrics, Machine } from './made-up-machine.js';
+import type { Reading } from '../../../services/features/src/core/feature.js';
 
 /** Neighbours in this list are in different regions. */
 export const zones = ['eu-west-1a', 'us-east-2a', 'eu-west-1b', 'us-east-2b'] as const;

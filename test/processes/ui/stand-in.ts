@@ -8,11 +8,12 @@ import { openGateway } from '@starling/gateway';
 import type { NodeId } from '@starling/gossip';
 import { createLog } from '@starling/runtime';
 import { checkCertificates, TrustedRoots } from '@starling/runtime/certificates';
-import { type Api, startApi } from '../../../services/node/src/api/api.js';
+import { startApi } from '../../../services/node/src/api/api.js';
 import { createTestAuthority } from '../../support/authority.js';
 import { MadeUpNetwork, type MadeUpNetworkOptions } from './made-up-network.js';
 import type { MadeUpView } from './made-up-view.js';
 import { featuresOf } from './stand-in-features.js';
+import type { Api } from '../../../services/node/src/api/api-types.js';
 
 const cluster = 'acme-prod';
 const host = '127.0.0.1';

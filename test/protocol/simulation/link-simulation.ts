@@ -3,13 +3,14 @@
  * are throws of a die. Only the nodes near a fault run a monitor, and the others report good links.
  */
 import { limits, pickMany, type Random } from '@starling/gossip';
+import type { LinkReading, ProbeResult, ProbeType } from '@starling/runtime';
 import { blame, type Reporter } from '../../../services/features/src/members/links/blame.js';
 import {
   burstsPerWindow,
   LinkMonitor,
   ticksPerWindow,
 } from '../../../services/features/src/members/links/link-monitor.js';
-import type { LinkReading, Links, ProbeResult, ProbeType } from '../../../services/features/src/core/links.js';
+import type { Links } from '../../../services/features/src/core/links.js';
 import { type LinkReport, linksKind, noLinks } from '../../../services/features/src/members/links/record.js';
 import { mtuSuspicion } from '../../../services/features/src/members/links/size-check.js';
 import { type SettledVerdict, Verdicts } from '../../../services/features/src/members/links/verdicts.js';

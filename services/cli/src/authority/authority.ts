@@ -5,6 +5,7 @@
 import { createPrivateKey, KeyObject, randomBytes, webcrypto, X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { dayMs } from '@starling/contract';
 import type * as X509 from '@peculiar/x509';
 import { writeFileAtomically } from '../files.js';
 import { commandName } from '../installation.js';
@@ -25,7 +26,6 @@ export interface Root {
 }
 
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
-const dayMs = 86_400_000;
 const rootDays = 3_650;
 /** Certificates begin in the past, since clocks differ. */
 const backdatedMs = 300_000;

@@ -3,7 +3,7 @@
  * JSON each. Only the owner of the cluster can open the socket.
  */
 import { chmodSync, closeSync, openSync, rmSync } from 'node:fs';
-import { createConnection, createServer, type Server, type Socket } from 'node:net';
+import { createConnection, createServer, type Socket } from 'node:net';
 import { basename, dirname } from 'node:path';
 import { commandName } from '../installation.js';
 import { CommandError } from '../usage.js';
@@ -36,7 +36,7 @@ export async function serveControl(
   });
   try {
     rmSync(path, { force: true });
-    await listen(server, shortPath.path);
+    await new Promise<void>((resolve, reject) => server.once('error', reject).listen(shortPath.path, resolve));
     chmodSync(shortPath.path, 0o600);
   } catch (error) {
     server.close();
@@ -143,12 +143,6 @@ function openShortPath(path: string): ShortPath {
   if (Buffer.byteLength(path) <= maxSocketPathBytes) return { path, close: () => undefined };
   const directory = openSync(dirname(path), 'r');
   return { path: `/proc/self/fd/${directory}/${basename(path)}`, close: () => closeSync(directory) };
-}
-
-function listen(server: Server, path: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject).listen(path, () => resolve());
-  });
 }
 
 async function connect(path: string): Promise<Socket> {

@@ -2,6 +2,7 @@
 import {
   type Change,
   type ChangesResponse,
+  csvCell,
   listOf,
   ownerOfName,
   packagesOf,
@@ -17,7 +18,6 @@ import { findTeam, teamFlags } from '../team-filter.js';
 import { jsonFlag, printResult, timeOf } from '../terminal.js';
 import { readSince } from '../time-flags.js';
 import { commandExitCodes, UsageError } from '../usage.js';
-import { csvCell } from './history.js';
 
 export const changesCommand = defineCommand({
   name: 'changes',

@@ -1,6 +1,6 @@
 /** `starling checks`: the state of each check of the policy. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { type CheckInfo, type ChecksResponse, describePlace, listOf, printable } from '@starling/contract';
+import { type CheckInfo, type ChecksResponse, csvCell, describePlace, listOf, printable } from '@starling/contract';
 import { suggestName } from '@starling/runtime';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
@@ -9,7 +9,6 @@ import { commandName } from '../installation.js';
 import { formatTable } from '../table.js';
 import { coloured, jsonFlag, printResult, timeOf } from '../terminal.js';
 import { CommandError, commandExitCodes, UsageError } from '../usage.js';
-import { csvCell } from './history.js';
 
 const verdictOrder: readonly string[] = ['down', 'unknown', 'starting', 'unreliable', 'slow', 'partial', 'up'];
 const spans = ['day', 'month', 'year'] as const;

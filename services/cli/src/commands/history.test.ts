@@ -1,7 +1,7 @@
-import type { HistoryResponse } from '@starling/contract';
+import { csvCell, type HistoryResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { readSince } from '../time-flags.js';
-import { askByService, csvCell, formatCsv, formatHistory, listEvents } from './history.js';
+import { askByService, formatCsv, formatHistory, listEvents } from './history.js';
 
 const cpu = { name: 'system.cpu.utilization', attributes: {}, unit: '1', type: 'gauge' as const, slow: false };
 const answer: HistoryResponse = {

@@ -17,8 +17,6 @@ import { commandExitCodes, UsageError } from '../usage.js';
 import { drawCharts } from '../history/chart.js';
 import { formatSeriesList, printSeries } from '../history/series.js';
 
-export { csvCell };
-
 /** The metric that is shown for all nodes if the user names no metric. */
 const defaultMetric = 'system.cpu.utilization';
 

@@ -1,5 +1,6 @@
 /** `starling incidents`: what went wrong in the last month, and one incident with advice. */
 import {
+  csvCell,
   describeAcknowledgementInFull,
   describeBelowTitle,
   describeExamined,
@@ -32,7 +33,6 @@ import { findTeam, teamFlags } from '../team-filter.js';
 import { coloured, jsonFlag, printResult, timeOf } from '../terminal.js';
 import { readSince } from '../time-flags.js';
 import { commandExitCodes, UsageError } from '../usage.js';
-import { csvCell } from './history.js';
 
 const outcomeNotes: Readonly<Record<string, string>> = {
   open: ', still open',

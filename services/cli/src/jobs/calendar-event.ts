@@ -1,4 +1,5 @@
 /** Reads the value of `OnCalendar=` of a systemd timer, such as `Mon..Fri *-*-* 03:00`. See systemd.time(7). */
+import { dayMs } from '@starling/contract';
 
 /**
  * Returns the first matching clock reading after the given reading, or null if there is none. A clock reading is a local
@@ -6,7 +7,6 @@
  */
 export type ClockPattern = (afterMs: number) => number | null;
 
-const dayMs = 86_400_000;
 /** The calendar repeats after 28 years. */
 const maxSearchedDays = 28 * 366;
 const weekdayNames = ['monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday', 'sunday'];

@@ -1,4 +1,5 @@
 /** How the start and the end of a run change the state of a job, and the text of metrics in which the node reads that state. */
+import { dayMs } from '@starling/contract';
 import { ignoredOptionMetric, jobMetrics, type Liveness, openRunMetric } from '@starling/features';
 import type { JobOptions } from './job-options.js';
 import type { Schedule } from './schedule.js';
@@ -26,7 +27,6 @@ export interface RunEnd {
 }
 
 const minGraceMs = 60_000;
-const dayMs = 86_400_000;
 const maxOpenRuns = 8;
 
 /**

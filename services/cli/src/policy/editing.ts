@@ -62,7 +62,7 @@ export async function editPolicy(
       ? { policy: edited.value, additions: additionsOfEdit(before.entry, folder, original, edited.value) }
       : await planFile(edited.value, before, flags, original);
   const exitCode = await applyPolicy(planned, api, before, flags);
-  if (file !== undefined && !flags['dry-run']) savePolicyFile(file, edited.value);
+  if (file !== undefined && !flags['dry-run']) editTextFile(file, edited.value.text);
   return exitCode;
 }
 
@@ -110,7 +110,7 @@ export async function editUnsignedFile(
   const original = await readPolicyFile(file);
   const edited = await edit(original);
   if (!edited.ok) throw new CommandError(`Nothing was changed: ${printable(edited.reason)}.`);
-  if (!isDryRun) savePolicyFile(file, edited.value);
+  if (!isDryRun) editTextFile(file, edited.value.text);
   const difference = describeDifference(original.text, edited.value.text);
   const outcome = isDryRun
     ? 'Nothing was changed, because of --dry-run.'
@@ -134,10 +134,6 @@ function refuseReadOnlyMount(file: string): void {
 /** Returns the items of the edited policy that a later file must not remove. */
 export function additionsOfEdit(entry: string | null, folder: OperatorFolder, before: Policy, after: Policy): Item[] {
   return additionsAfterEdit(before, verifiedEntries(policyKind, entry ?? '', folder.network())[0], after);
-}
-
-export function savePolicyFile(file: string, { text }: Policy): void {
-  editTextFile(file, text);
 }
 
 /**

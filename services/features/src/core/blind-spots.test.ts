@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type BlindSpot, BlindSpots, noteBlindSpot, noteCut, noteRead, type SightMemory } from './blind-spots.js';
+import { type BlindSpot, BlindSpots, noteBlindSpot, noteRead, type SightMemory } from './blind-spots.js';
 import { unused } from './context.fixture.js';
 
 const minuteMs = 60_000;
@@ -86,9 +86,9 @@ it('a loss whose source is no longer read ends only after a wait', () => {
 
 it('a full record that hides faults is a loss only if the cut lasts', () => {
   const { context, timers, lost } = startNode();
-  noteCut(context, 'some faults', 'their record is full');
+  context.blindSpots.onCut('some faults', 'their record is full');
   noteBlindSpot(context, 'some faults', null);
-  noteCut(context, 'some faults', 'their record is full');
+  context.blindSpots.onCut('some faults', 'their record is full');
   timers[0]?.();
   expect(lost()).toEqual([]);
   timers[1]?.();

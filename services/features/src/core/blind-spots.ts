@@ -123,7 +123,10 @@ export class BlindSpots {
     this.#onChange();
   }
 
-  /** A record is published only when it changes, so a timer makes the loss of a cut that lasts. */
+  /**
+   * Notes that a full record leaves out faults, which sends a warning if it lasts. `withdraw` ends the gap. A record is
+   * published only when it changes, so a timer makes the loss of a cut that lasts.
+   */
   onCut(what: string, reason: string): void {
     this.set(what, reason, 'record-full');
     if (this.#streaks.has(what) || this.#surroundings === undefined) return;
@@ -235,11 +238,6 @@ export function watchedSourcesOf(owner: Owner, kind: string): WatchedSources {
 /** Lists the unwatched part of a source whose other parts have just been read. The loss of a read part sends a warning. */
 export function notePartialRead(owner: Owner, what: string, reason: string, reasonName: GapReasonName): void {
   owner.blindSpots.onPartialRead(what, reason, reasonName);
-}
-
-/** Notes that a full record leaves out faults, which sends a warning if it lasts. `noteBlindSpot` with null ends the gap. */
-export function noteCut(owner: Owner, what: string, reason: string): void {
-  owner.blindSpots.onCut(what, reason);
 }
 
 /**

@@ -38,7 +38,6 @@ export function contextOf<Settings = NoSettings>(
       cluster: 'starling',
       version: '1',
       labels: () => ({}),
-      clusterTag: new Uint8Array(),
       sign: () => new Uint8Array(64),
       certificate: () => ({ notBeforeMs: 0, notAfterMs: 8e15 }),
       ...parts.self,

@@ -14,16 +14,12 @@ import type { GraphSource, Subject } from './causes/subject.js';
 import type { Finder, FinderView } from './finder.js';
 import type { Recap } from '../records/history/recap.js';
 import type { Cluster } from '../platform/kubernetes/cluster.js';
-import type { Publish, PublishOptions, RecordKind } from '../records/record-kind.js';
+import type { Publish, RecordKind } from '../records/record-kind.js';
 import type { MeasurementGaps, RecordedValue, ReplicaValue, SeriesReading } from './series.js';
 import type { Machine } from '../platform/machine/machine.js';
-import type { State, StateDeclaration, StoredFile, StoredFileOptions } from './state.js';
+import type { State, StateDeclaration } from './state.js';
 import type { Explanation, NamedFacts } from './rules/record.js';
 import type { BlindSpots } from './blind-spots.js';
-
-export type { StoredFile, StoredFileOptions };
-
-export type { PublishOptions };
 
 export type SettingTable = Readonly<Record<string, SettingDefinition<unknown>>>;
 
@@ -99,11 +95,6 @@ export interface OwnNode {
   readonly isFirstRun?: boolean;
   /** Returns this node's current labels. On Kubernetes, the zone and pool labels may arrive after the start. */
   readonly labels: () => NodeStatus['labels'];
-  /**
-   * The bytes that identify this Starling network in every signed message, so that a signature is useless in another
-   * network.
-   */
-  readonly clusterTag: Uint8Array;
   /**
    * Signs a message with this node's key. Build the message with `signingInput`, whose prefix keeps the signature from
    * being reused for another purpose.

@@ -25,7 +25,7 @@ import { withExpiredCertificates } from '../records/expired-certificates.js';
 import { withPatience } from '../records/stalls.js';
 import { type Quiet, quietOf } from './quiet.js';
 
-export type { FinderView, NetworkSnapshot, Phrases };
+export type { FinderView, NetworkSnapshot };
 
 export interface FindingDraft extends Pick<Finding, 'cause' | 'severity' | 'text'>, Quiet {
   /** What the finding is about: the id of one node, or a named subject such as a zone or a service. */

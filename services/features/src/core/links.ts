@@ -2,8 +2,6 @@
 import type { Address, ConnectionId } from '@starling/gossip';
 import type { LinkReading, ProbeResult, ProbeType } from '@starling/runtime';
 
-export type { LinkReading, LossReading, PacketCount, ProbeResult, ProbeType } from '@starling/runtime';
-
 export interface Links {
   /** Returns the measurements since the previous call, or null if the connection is not open. */
   read(connection: ConnectionId): LinkReading | null;

@@ -4,6 +4,7 @@
  */
 import type { Finding, HistorySeries, Peer } from '@starling/contract';
 import type { MetricDefinition, NodeId, QuestionId, RevokedIds } from '@starling/gossip';
+import type { StoredFile, StoredFileOptions } from '@starling/runtime';
 import type { Registry } from '@starling/runtime/http';
 import type { Probes } from '../platform/probes/probes.js';
 import type { BlindSpots } from './blind-spots.js';
@@ -21,7 +22,7 @@ import type { ReceiverContext, ReceiverTransport } from './receiver-transport.js
 import type { Explanation } from './rules/record.js';
 import type { Rule } from './rules/rules.js';
 import type { SeedList } from './seed-list.js';
-import type { Heir, StateDeclaration, StoredFile, StoredFileOptions } from './state.js';
+import type { Heir, StateDeclaration } from './state.js';
 
 type Available = FeatureContext & NodeServices & FindingResults & CoreOffers;
 

@@ -9,10 +9,10 @@
  */
 import { type SubmittedRecord, submissionLimits } from '@starling/gossip';
 import { isVolatileKind } from '@starling/gossip/format';
-import { priorities, type RecordKind } from '../records/record-kind.js';
+import { priorities, type PublishOptions, type RecordKind } from '../records/record-kind.js';
 import { encodeWithin } from '../records/shrinking.js';
-import { BlindSpots, noteBlindSpot, noteCut } from './blind-spots.js';
-import type { FeatureContext, PublishOptions } from './feature.js';
+import { BlindSpots, noteBlindSpot } from './blind-spots.js';
+import type { FeatureContext } from './feature.js';
 
 export interface RecordPublisherOptions {
   /** All kinds that this node may publish. The publisher reserves places for the essential kinds. */
@@ -121,7 +121,7 @@ export class RecordPublisher {
     const what = shrinks?.what ?? `the record "${name}"`;
     // A record that cannot shrink is left out whole.
     const losesAlerts = shrinks === undefined ? priority === 'essential' : shrinks.hidesFaults === true;
-    if (losesAlerts && reason !== null) noteCut(this, what, reason);
+    if (losesAlerts && reason !== null) this.blindSpots.onCut(what, reason);
     else noteBlindSpot(this, what, reason, 'record-full');
   }
 }

@@ -2,7 +2,6 @@
 import { fromHex } from '@starling/gossip/format';
 import type { RecordKind } from '../records/record-kind.js';
 
-export type { StoredFile, StoredFileOptions } from '@starling/runtime';
 // The web UI reaches this file, so it must not load the whole runtime.
 export * from '@starling/runtime/state';
 

@@ -1,8 +1,7 @@
 /** The rules of time zones, as the Node.js of this machine knows them. Another release of Node.js may know other rules. */
 import { createHash } from 'node:crypto';
+import { dayMs, minuteMs } from '@starling/contract';
 
-const minuteMs = 60_000;
-const dayMs = 86_400_000;
 /** A digest covers a year, with one offset for every third day. Changes of daylight saving time move by whole weeks. */
 const digestDays = Array.from({ length: 122 }, (_, i) => 3 * i);
 const formats = new Map<string, Intl.DateTimeFormat>();

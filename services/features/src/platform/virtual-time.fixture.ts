@@ -1,10 +1,10 @@
 /** A clock, a scheduler and stored files for the tests of one feature. Time passes only in `advance`. */
 import { setImmediate } from 'node:timers/promises';
 import type { Now } from '@starling/gossip';
-import { TimerScheduler } from '@starling/runtime';
+import { type StoredFile, TimerScheduler } from '@starling/runtime';
 import type { FeatureContext } from '../core/feature.js';
 import type { Needs, NodeServices } from '../core/needs.js';
-import { openState, type State, type StoredFile } from '../core/state.js';
+import { openState, type State } from '../core/state.js';
 
 export class VirtualTime {
   monotonicMs = 0;

@@ -6,7 +6,7 @@
  * count as failed for that reason. So this node takes over their checks, and blames neither a line nor a machine.
  */
 import type { NodeStatus } from '@starling/contract';
-import type { NetworkSnapshot } from './finder-view.js';
+import { isPresent, type NetworkSnapshot } from './finder-view.js';
 
 /**
  * Hosts that were invited one after the other expire one after the other, and the first does not hear the later ones any
@@ -46,10 +46,6 @@ export function withExpiredCertificates(view: NetworkSnapshot): NetworkSnapshot 
   const isLastValid =
     nodes.some(({ stopReason }) => stopReason === 'certificate-expired') && !nodes.filter(isOther).some(isPresent);
   return { ...view, asOf: isLastValid ? connected : view.asOf, nodes };
-}
-
-function isPresent({ state }: NodeStatus): boolean {
-  return state === 'alive' || state === 'suspect';
 }
 
 function asExpired(node: NodeStatus, expiredAt: string): NodeStatus {

@@ -49,7 +49,7 @@ export interface Dependencies {
 
 export const dependencyLimits = { uses: 64, unitsPerUse: 3, unitBytes: 48, hints: 8, portsPerHint: 3 } as const;
 
-export function isFailing({ state }: Use): boolean {
+export function isFailing({ state }: Pick<Use, 'state'>): boolean {
   return state === 'suspect' || state === 'failing';
 }
 

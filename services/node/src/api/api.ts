@@ -10,8 +10,6 @@ import type { ApiServer } from './api-server.js';
 import type { Api, ApiOptions } from './api-types.js';
 import { secureContext } from './secure-context.js';
 
-export type { Api, ApiOptions };
-
 /** Rejects if it cannot listen on the address, if the certificates are unusable, and for plain HTTP beyond loopback. */
 export async function startApi(options: ApiOptions): Promise<Api> {
   const { host } = options.listen;

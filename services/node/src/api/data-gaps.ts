@@ -1,7 +1,6 @@
 /** Finds the times for which this node has no data, so that a summary does not call them quiet. */
-import type { HistorySeries, Span, TimelineEvent } from '@starling/contract';
+import { dayMs, type HistorySeries, type Span, type TimelineEvent } from '@starling/contract';
 import type { TimeRange } from '../network-reader.js';
-import { dayMs } from './time-query.js';
 
 export interface Gap extends Span {
   /** True if the node has a record of its stop and its start. Otherwise it only lacks values. */

@@ -1,5 +1,6 @@
 /** The past of the network: values, states and events. */
 import {
+  dayMs,
   type HistoryResponse,
   type HistorySeries,
   mainMetrics,
@@ -14,7 +15,7 @@ import { limits, type Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from '../network-reader.js';
 import type { LazyBody } from './json-body.js';
 import { findId } from './route-parts.js';
-import { dayMs, readRange, readQueryTime } from './time-query.js';
+import { readRange, readQueryTime } from './time-query.js';
 
 /** The fast and the slow metrics. */
 const maxSeriesOfNode = 2 * limits.maxMetrics;

@@ -1,6 +1,7 @@
 /** Answers "what happened last night?" with one list of incidents, changes, machines that came or went, and gaps in the data. */
 import {
   type Change,
+  dayMs,
   groupBy,
   listOf,
   muteNameOf,
@@ -17,7 +18,7 @@ import { describeIncident, headlineOfIncident, incidentLimits, kindOf } from '@s
 import type { Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from '../network-reader.js';
 import { findGaps, type Gap } from './data-gaps.js';
-import { dayMs, readQueryTime } from './time-query.js';
+import { readQueryTime } from './time-query.js';
 
 const maxEntriesOfType = 1_000;
 /** The nodes keep their stops and starts for this long. */

@@ -1,13 +1,11 @@
 /** Reads the times in queries, such as `?from=2h&to=2026-12-22T14:00:00Z&step=5m`. */
-import { ProblemError } from '@starling/contract';
+import { dayMs, hourMs, minuteMs, rejectRequest } from '@starling/contract';
 import { readQueryTime } from '@starling/features/node';
 import { parseDuration } from '@starling/runtime';
 import type { TimeRange } from '../network-reader.js';
 
 export { readQueryTime };
 
-const [minuteMs, hourMs] = [60_000, 3_600_000];
-export const dayMs = 24 * hourMs;
 /** Steps that are chosen if the client names none. */
 const usualStepsMs = [1, 5, 10, 30, 60, 300, 600, 1_800, 3_600, 7_200].map((seconds) => seconds * 1_000);
 /** Up to this number per series, if the client names no step. */
@@ -29,7 +27,7 @@ export function readRange(
     readQueryTime('from', from, { nowMs, maxAgeMs: maxHistoryAgeMs }),
     readQueryTime('to', to, { nowMs, maxAgeMs: maxHistoryAgeMs }),
   ];
-  if (fromMs >= toMs) refuse(`from=${from} is not before to=${to}.`);
+  if (fromMs >= toMs) rejectRequest(`from=${from} is not before to=${to}.`);
   const spanMs = toMs - fromMs;
   const isLong = nowMs - fromMs > dayMs + minuteMs;
   const minStepMs = spanMs / Math.min(isLong ? usualLongSteps : usualSteps, maxSteps / series);
@@ -38,15 +36,11 @@ export function readRange(
     (isLong ? longStepsMs : usualStepsMs).find((one) => one >= minStepMs && one >= finestMs) ??
     (isLong ? maxHistoryAgeMs : dayMs);
   const stepMs = step === undefined ? usualMs : (parseDuration(step) ?? 0);
-  if (!(stepMs > 0)) refuse(`step=${step}: expected a duration such as 30s or 5m.`);
+  if (!(stepMs > 0)) rejectRequest(`step=${step}: expected a duration such as 30s or 5m.`);
   if ((spanMs / stepMs) * series > maxSteps)
-    refuse(
+    rejectRequest(
       `step=${step} gives more than ${maxSteps} values. Use step=${usualMs / 1_000}s, a shorter time or one metric.`,
     );
   const startMs = Math.floor(fromMs / stepMs) * stepMs;
   return { fromMs: startMs, stepMs, steps: Math.ceil((toMs - startMs) / stepMs) };
-}
-
-function refuse(detail: string): never {
-  throw new ProblemError('malformed-request', detail);
 }

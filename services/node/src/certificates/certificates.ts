@@ -1,12 +1,9 @@
 /** What compose.ts needs of certificates/. */
 import { CertificateError } from '@starling/runtime/certificates';
-import { type CertificateSource, openFilesSource, type SourceOptions } from '@starling/network';
-import { StartError } from '../errors.js';
+import { type CertificateSource, openFilesSource, type SourceOptions, StartError } from '@starling/network';
 import type { Settings } from '../own-settings.js';
 import { openRequestSource, type RequestSourceOptions } from './request-source.js';
 
-export type { CertificateSource, NodeCertificates } from '@starling/network';
-export { clusterTagOf, makeCredential, verifyCredential } from '@starling/network';
 export { certificateFile } from './saved-certificate.js';
 export { submitRequest } from './request/submission.js';
 

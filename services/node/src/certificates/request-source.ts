@@ -3,7 +3,6 @@
  * from a directory.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { StoredFile } from '@starling/features/node';
 import type { Random } from '@starling/gossip';
 import { parseCertificates, readRoots, RecentRoots, TrustedRoots } from '@starling/runtime/certificates';
 import {
@@ -13,6 +12,7 @@ import {
   type NodeCertificates,
   type SourceOptions,
 } from '@starling/network';
+import type { StoredFile } from '@starling/runtime';
 import {
   type IssuedCertificate,
   renewAtMs,

@@ -1,5 +1,6 @@
 /** The last requested certificate and its key, so that a node can start while cert-manager or the API server is down. */
-import type { StoredFile, StoredFileOptions } from '@starling/features/node';
+import { parseJson } from '@starling/contract';
+import type { StoredFile, StoredFileOptions } from '@starling/runtime';
 import type { IssuedCertificate } from './request/request.js';
 
 export const certificateFile: StoredFileOptions = {
@@ -15,7 +16,7 @@ export interface SavedCertificate extends IssuedCertificate {
 
 export function readSavedCertificate(file: StoredFile): Promise<SavedCertificate | null> {
   return file.read((text) => {
-    const { chainPem, keyPem, request } = parseQuietly(text);
+    const { chainPem, keyPem, request } = (parseJson(text) ?? {}) as Partial<SavedCertificate>;
     if (typeof chainPem !== 'string' || typeof keyPem !== 'string' || typeof request !== 'string')
       throw new Error('The file is damaged');
     return { chainPem, keyPem, request };
@@ -24,13 +25,4 @@ export function readSavedCertificate(file: StoredFile): Promise<SavedCertificate
 
 export function saveCertificate(file: StoredFile, saved: SavedCertificate): Promise<void> {
   return file.write(`${JSON.stringify(saved)}\n`);
-}
-
-/** The error of the parser would quote the key. */
-function parseQuietly(text: string): Partial<SavedCertificate> {
-  try {
-    return { ...(JSON.parse(text) as object) };
-  } catch {
-    return {};
-  }
 }

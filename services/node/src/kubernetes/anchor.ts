@@ -1,6 +1,7 @@
 /** The Secrets that tell pods the root of the private authority. cert-manager does not replace them when the root changes. */
 import type { V1Secret } from '@kubernetes/client-node';
-import { ApiServerError, StartError } from '../errors.js';
+import { StartError } from '@starling/network';
+import { ApiServerError } from '../errors.js';
 import { type KubernetesClient, throwApiServerError } from './client.js';
 
 /**

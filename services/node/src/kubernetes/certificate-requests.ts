@@ -1,16 +1,11 @@
 /** The CertificateRequests of cert-manager in one namespace. Every method rejects with an ApiServerError. */
-import type { KubernetesObject } from '@kubernetes/client-node';
+import type { KubernetesObject, V1Condition } from '@kubernetes/client-node';
 import { type KubernetesClient, throwApiServerError } from './client.js';
 
 /** The fields that are used. */
 interface CertificateRequest extends KubernetesObject {
   readonly status?: {
-    readonly conditions?: readonly {
-      readonly type: string;
-      readonly status: string;
-      readonly reason?: string;
-      readonly message?: string;
-    }[];
+    readonly conditions?: readonly V1Condition[];
     readonly certificate?: string;
   };
 }

@@ -9,6 +9,7 @@ import {
   KubernetesObjectApi,
   ServerConfiguration,
 } from '@kubernetes/client-node';
+import { parseJson } from '@starling/contract';
 import { ApiServerError } from '../errors.js';
 
 export interface KubernetesClient {
@@ -66,10 +67,6 @@ export function retryAfterMsOf(header: string | undefined): number {
 
 /** The message of a Status object, which arrives parsed or as text. */
 function messageOf(body: unknown): string | null {
-  try {
-    const status = (typeof body === 'string' ? JSON.parse(body) : body) as { readonly message?: unknown } | null;
-    return typeof status?.message === 'string' ? status.message.slice(0, maxMessageCharacters) : null;
-  } catch {
-    return null;
-  }
+  const status = (typeof body === 'string' ? parseJson(body) : body) as { readonly message?: unknown } | null;
+  return typeof status?.message === 'string' ? status.message.slice(0, maxMessageCharacters) : null;
 }

@@ -10,18 +10,9 @@ import { addressesOfSlice, addressesOfSlices } from './endpoint-slices.js';
 import { Informer, type InformerLimits } from './informer.js';
 import { type LabelOptions, readMachineLabelsPatiently } from './machine-labels.js';
 import { volumeClaims } from './volume-claims.js';
+import type { KubernetesSettings } from '../kubernetes-settings.js';
 
-export interface KubernetesOptions {
-  readonly namespace: string;
-  /** The headless service whose EndpointSlices are watched. */
-  readonly service: string;
-  /** Null: reasons of absence are not tracked. */
-  readonly absences: {
-    /** Label selector of the pods that run nodes. */
-    readonly podSelector: string;
-    /** Null when the pods belong to no StatefulSet. */
-    readonly statefulSet: string | null;
-  } | null;
+export interface KubernetesOptions extends KubernetesSettings {
   readonly limits?: Partial<InformerLimits>;
   readonly clock: { now(): Now };
   readonly random: Random;

@@ -14,10 +14,9 @@ import {
   SeriesRecorder,
 } from '@starling/features/node';
 import type { EngineEvent, Now } from '@starling/gossip';
+import { StartError } from '@starling/network';
 import { formatHostPort } from '@starling/runtime';
 import type { Registry } from '@starling/runtime/http';
-import { clusterTagOf } from '../certificates/certificates.js';
-import { StartError } from '../errors.js';
 import { type IsolatedParts, startIsolated } from '../isolated-feature.js';
 import type { NodeBase } from './base.js';
 import type { OpenCertificates } from './certificates.js';
@@ -25,10 +24,7 @@ import type { Gossip } from './gossip.js';
 import { clusterOf } from './kubernetes.js';
 import { linksOf } from './links.js';
 
-export interface FeatureDependencies extends Pick<
-  Gossip,
-  'member' | 'view' | 'driver' | 'engine' | 'memory' | 'revoked' | 'setSeeds'
-> {
+export interface FeatureDependencies extends Pick<Gossip, 'member' | 'view'> {
   readonly certificates: OpenCertificates;
   readonly registry: Registry;
   readonly labels: FeatureContext['self']['labels'];
@@ -56,7 +52,7 @@ export class RunningFeatures {
     const { identity, clock, scheduler, storage, log } = base;
     const publisher = new RecordPublisher({
       kinds: recordKinds,
-      submit: (records) => dependencies.driver.feed({ type: 'records-submitted', records }),
+      submit: (records) => dependencies.member.driver.feed({ type: 'records-submitted', records }),
     });
     const context = featureContext(base, dependencies, publisher);
     const names = Object.keys(list.features);
@@ -118,7 +114,7 @@ export class RunningFeatures {
 
 function featureContext(
   base: NodeBase,
-  { member, view, engine, certificates, labels }: FeatureDependencies,
+  { member, view, certificates, labels }: FeatureDependencies,
   { publish, blindSpots }: RecordPublisher,
 ): Omit<FeatureContext, keyof IsolatedParts> {
   const { settings, identity, version, clock, random, log } = base;
@@ -132,7 +128,6 @@ function featureContext(
       version,
       isFirstRun: identity.incarnation === 1,
       labels,
-      clusterTag: clusterTagOf(cluster),
       sign: identity.sign,
       certificate: certificates.current,
       renewalObstacle: certificates.renewalObstacle,
@@ -147,7 +142,7 @@ function featureContext(
     publish,
     blindSpots,
     clock: { now: () => clock.now(), errorMs: () => view.clockErrorMs() },
-    isIdle: () => engine.isIdle(),
+    isIdle: () => member.engine.isIdle(),
     random,
     log,
   };
@@ -155,11 +150,12 @@ function featureContext(
 
 function nodeServices(
   base: NodeBase,
-  { view, driver, engine, memory, revoked, setSeeds, certificates, registry }: FeatureDependencies,
+  { member, view, certificates, registry }: FeatureDependencies,
   { blindSpots }: RecordPublisher,
   running: readonly RunningFeature[],
 ): NodeServices {
   const { settings } = base;
+  const { driver, engine, memory, revoked } = member;
   return {
     isWatched: () => engine.isWatched(),
     nodesWithout: (kindOrCapability) => engine.nodesWithout(kindOrCapability),
@@ -177,12 +173,12 @@ function nodeServices(
       return departure && (departure.isDismissed ? 'forgotten' : 'left');
     },
     setRevoked: (ids) => revoked.replace(ids),
-    setSeeds,
+    setSeeds: (list) => member.setSeeds(list),
     dependentPeers: () => engine.statistics().dependentPeers,
     dial: (host) => driver.feed({ type: 'dial-wanted', address: formatHostPort({ host, port: settings.listen.port }) }),
     lookForCause: (subjects) => running.forEach((feature) => feature.lookForCause?.(subjects)),
     probes: base.probes,
-    links: linksOf(base, { driver }, certificates),
+    links: linksOf(base, driver, certificates),
     connections: () => ({ isBehindRouter: engine.statistics().isBehindRouter, peers: view.peers() }),
     openReceiverTransport: base.openReceiverTransport,
     storage: base.storage,

@@ -1,5 +1,5 @@
 /** Makes the monitor the application of a member of the network, and builds the view from the member's events. */
-import { recordKinds, type SeedList } from '@starling/features';
+import { recordKinds } from '@starling/features';
 import { longKinds } from '@starling/features/node';
 import type { EngineEvent, Now } from '@starling/gossip';
 import { type Application, type CertificateSource, LocalMember } from '@starling/network';
@@ -21,11 +21,10 @@ export interface GossipOptions {
   readonly onEvent: (event: EngineEvent, now: Now) => void;
 }
 
-export interface Gossip extends Pick<LocalMember, 'engine' | 'driver' | 'memory' | 'revoked'> {
+export interface Gossip {
   /** The member has not started yet. */
   readonly member: LocalMember;
   readonly view: NetworkState;
-  readonly setSeeds: (list: SeedList) => void;
   readonly kubernetes: Kubernetes | null;
 }
 
@@ -97,6 +96,6 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
       },
     },
   );
-  const { engine, driver, memory, revoked } = member;
-  return { member, engine, driver, memory, revoked, view, setSeeds: (list) => member.setSeeds(list), kubernetes };
+  const { engine, driver, memory } = member;
+  return { member, view, kubernetes };
 }

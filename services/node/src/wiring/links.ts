@@ -1,15 +1,10 @@
 /** Gives the features the measurements and probes of the transport. */
 import { performance } from 'node:perf_hooks';
 import type { Links } from '@starling/features/node';
-import type { CertificateSource } from '../certificates/certificates.js';
+import type { CertificateSource, Driver } from '@starling/network';
 import type { NodeBase } from './base.js';
-import type { Gossip } from './gossip.js';
 
-export function linksOf(
-  { settings, platform }: NodeBase,
-  { driver }: Pick<Gossip, 'driver'>,
-  certificates: CertificateSource,
-): Links {
+export function linksOf({ settings, platform }: NodeBase, driver: Driver, certificates: CertificateSource): Links {
   const options = { ...settings.listen, certificates: certificates.current };
   return {
     read: (connection) => driver.transport?.readLink(connection) ?? null,

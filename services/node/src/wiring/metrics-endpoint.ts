@@ -2,11 +2,8 @@
 import type { CheckInfo, Finding, NodeSummary } from '@starling/contract';
 import type { Engine } from '@starling/gossip';
 import type { MetricsPort } from '@starling/runtime/http';
-import type { Driver } from '@starling/network';
-import type { Api } from '../api/api.js';
-import type { CertificateSource } from '../certificates/certificates.js';
+import { type CertificateSource, type Driver, withListenErrors } from '@starling/network';
 import type { DeprecatedFields } from '../api/deprecated-fields.js';
-import { withListenErrors } from '../errors.js';
 import { checkExposition } from '../metrics/check-exposition.js';
 import { deprecatedExposition, deprecatedFamily } from '../metrics/deprecated-exposition.js';
 import { maxForeignFindings, selectFindings } from '../metrics/finding-selection.js';
@@ -19,6 +16,7 @@ import type { FindingsReader } from '../network-reader.js';
 import { NetworkState } from '../view/network-state.js';
 import type { NodeBase } from './base.js';
 import type { Measuring } from './measuring.js';
+import type { Api } from '../api/api-types.js';
 
 export interface StartedParts {
   readonly view: NetworkState;

@@ -1,15 +1,12 @@
 /** The parts of a node that open sockets or read certificates. The virtual fleet (test/fleet) replaces these parts. */
-import type { Address } from '@starling/gossip';
 import {
   type CertificateSource,
   probe,
-  type ProbeOptions,
   type RevocationFilter,
   type SecuredParts,
   securedParts,
   watchRetirementRequest,
 } from '@starling/network';
-import type { ProbeResult, ProbeType } from '@starling/runtime';
 import { openMetricsPort } from '@starling/runtime/http';
 import { startApi } from '../api/api.js';
 import type { NodeResources } from './resources.js';
@@ -23,7 +20,7 @@ export interface Platform {
     certificates: CertificateSource,
     revoked: RevocationFilter,
   ) => SecuredParts;
-  readonly probePath: (address: Address, type: ProbeType, options: ProbeOptions) => Promise<ProbeResult>;
+  readonly probePath: typeof probe;
   readonly startApi: typeof startApi;
   readonly watchRetirementRequest: typeof watchRetirementRequest;
 }

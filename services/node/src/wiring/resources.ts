@@ -1,6 +1,6 @@
 /** The settings, identity, clock and files from which the parts of a node are built. */
-import type { Machine, NodeServices, TimerScheduler } from '@starling/features/node';
-import type { Log } from '@starling/runtime';
+import type { Machine, NodeServices } from '@starling/features/node';
+import type { Log, TimerScheduler } from '@starling/runtime';
 import type { Random } from '@starling/gossip';
 import type { Clock, Identity } from '@starling/network';
 import type { KubernetesApi } from '../kubernetes/kubernetes.js';
@@ -23,21 +23,17 @@ export interface ProcessContext {
   readonly stopping: AbortSignal;
 }
 
-export interface NodeResources extends ProcessContext {
+export interface NodeResources
+  extends ProcessContext, Pick<NodeServices, 'probes' | 'storage' | 'blockStorage' | 'openReceiverTransport'> {
   readonly settings: Settings;
   readonly version: string;
   readonly identity: Identity;
   readonly clock: Clock;
   readonly scheduler: TimerScheduler;
   readonly machine: Machine;
-  readonly probes: NodeServices['probes'];
   readonly random: Random;
-  /** Opens a file of the data directory. */
-  readonly storage: NodeServices['storage'];
-  readonly blockStorage: NodeServices['blockStorage'];
   /** Returns the files outside both storages that cannot be written now. */
   readonly otherUnsavedFiles?: () => readonly string[];
-  readonly openReceiverTransport: NodeServices['openReceiverTransport'];
   /** Null if no setting needs it. */
   readonly kubernetesApi: KubernetesApi | null;
 }

@@ -4,7 +4,7 @@
  */
 import type { AsOf, Finding } from '@starling/contract';
 import { type ExceptionSwitch, Findings, readSinks } from '@starling/features/node';
-import type { Now } from '@starling/gossip';
+import type { Now, ReplicatedEntry } from '@starling/gossip';
 import { StallMeter } from '@starling/runtime';
 import type { GraphPart } from '../../../../services/features/src/core/causes/subject.js';
 import { Deliveries } from '../../../../services/features/src/alerting/notifications/deliveries.js';
@@ -12,7 +12,6 @@ import { Notifier } from '../../../../services/features/src/alerting/notificatio
 import { emptyState } from '../../../../services/features/src/alerting/notifications/stored-state.js';
 import type { RecordKind } from '../../../../services/features/src/records/record-kind.js';
 import { type Notified, notificationsKind } from '../../../../services/features/src/records/notification-records.js';
-import type { ReplicatedEntry } from '../../../../services/features/src/core/replicated/entries.js';
 import { Acknowledgements } from '../../../../services/features/src/alerting/silences/acknowledgements.js';
 import { attachSilences, silencesOf } from '../../../../services/features/src/alerting/silences/findings.js';
 import { silencesKind } from '../../../../services/features/src/alerting/silences/record.js';

@@ -1,5 +1,6 @@
 /** Joins the gaps of all sources into one list, and words the answers of `/v1/coverage` and `/v1/scope`. */
 import {
+  countOf,
   type CoverageResponse,
   type Finding,
   formatCount,
@@ -30,13 +31,13 @@ import {
   containerGaps,
   findingGaps,
   gapCauses,
-  isPresent,
   pageGaps,
   siteGaps,
   unmeasuredGaps,
   unmonitoredGaps,
   wholeClusterGaps,
 } from './sources.js';
+import { isPresent } from '../../records/finder-view.js';
 
 /** What the given machines are expected to have. */
 export interface Expected {
@@ -105,7 +106,7 @@ export class Coverage {
     const gaps = describeGaps(this.gaps(), this.#view);
     return {
       asOf: this.#view.asOf,
-      watched: [counted(this.#present.length, 'machine'), ...this.#watched()],
+      watched: [countOf(this.#present.length, 'machine'), ...this.#watched()],
       messages: this.#messages(this.#sources.findings()),
       gaps: gaps.slice(0, maxListedGaps),
       omitted: this.#sites.omitted + Math.max(0, gaps.length - maxListedGaps),
@@ -195,7 +196,7 @@ export class Coverage {
       return { senders: senders.length, receivers, text: 'unknown, because this node is cut off from every sender' };
     // Senders that fail in the same way have the same text, and the list of gaps names their machines.
     const troubles = new Set(findings.flatMap(({ cause, text }) => (gapCauses.get(cause) === 'messages' ? text : [])));
-    const sending = `${counted(senders.length, 'machine')} ${senders.length === 1 ? 'sends' : 'send'}`;
+    const sending = `${countOf(senders.length, 'machine')} ${senders.length === 1 ? 'sends' : 'send'}`;
     const outcome = troubles.size === 0 ? 'no delivery is failing' : listOf([...troubles].map(printable));
     const text = `${sending} ${receivers.length === 0 ? 'notifications' : `to ${listOf(receivers)}`}; ${outcome}`;
     return { senders: senders.length, receivers, text: text + this.#lastMessages(senders) };
@@ -237,7 +238,7 @@ export class Coverage {
   }
 
   #onMachines(subject: string, count: number): string {
-    return count === 0 || count === this.#present.length ? subject : `${subject} on ${counted(count, 'machine')}`;
+    return count === 0 || count === this.#present.length ? subject : `${subject} on ${countOf(count, 'machine')}`;
   }
 }
 
@@ -245,10 +246,6 @@ export function coverageHandlers(sources: CoverageSources): Pick<RouteHandlers, 
   return { getCoverage: () => new Coverage(sources).describe(), getScope: () => new Coverage(sources).scope() };
 }
 
-function counted(count: number, noun: string): string {
-  return `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
-}
-
 function countedIfAny(count: number, noun: string): string[] {
-  return count > 0 ? [counted(count, noun)] : [];
+  return count > 0 ? [countOf(count, noun)] : [];
 }

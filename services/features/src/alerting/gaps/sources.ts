@@ -6,7 +6,6 @@ import {
   kubernetesClusterOf,
   type MetricInfo,
   type Mute,
-  type NodeStatus,
   quietReasons,
 } from '@starling/contract';
 import { type NodeId, modeLabel, runsMonitor } from '@starling/gossip/format';
@@ -24,6 +23,7 @@ import { podEdgesKind } from '../../records/kubernetes/pod-edges.js';
 import { workloadCoverage, workloadsKind } from '../../records/kubernetes/workloads-record.js';
 import { senderKind } from '../../records/notification-records.js';
 import { type Gap, gapOf } from './gap.js';
+import { isPresent } from '../../records/finder-view.js';
 
 /**
  * The findings that tell of a gap themselves, by their cause. The list shows such a finding with its advice, and sends no
@@ -57,10 +57,6 @@ const reasonsOfWorkloads = {
   'no right to list them': 'no-right',
   'no answer from the API server': 'api-server-silent',
 } as const;
-
-export function isPresent({ state }: NodeStatus): boolean {
-  return state === 'alive' || state === 'suspect';
-}
 
 /** The losses of an absent machine stay, so that a reboot neither resolves nor repeats their warning. */
 export function blindSpotGaps({ nodes, record, localTime }: FinderView): Gap[] {

@@ -1,6 +1,6 @@
 /** Works out who was notified about each finding, from what the notifying nodes publish about their sent messages. */
 import { type Finding, printable } from '@starling/contract';
-import { type NodeId, toHex } from '@starling/gossip';
+import { BoundedMap, type NodeId, toHex } from '@starling/gossip';
 import type { FinderView } from '../../core/finder.js';
 import type { Notified } from '../../records/notification-records.js';
 import type { ReceiptsRecord } from '../../records/receipts.js';
@@ -19,7 +19,7 @@ export class Deliveries {
    * For each problem, the number of notifications sent so far, and the node that sent the latest. All notifying nodes
    * copy the count from each other, so the sender is the node that published the count first.
    */
-  readonly #newest = new Map<string, { readonly count: number; readonly sender: NodeId }>();
+  readonly #newest = new BoundedMap<string, { readonly count: number; readonly sender: NodeId }>(maxProblems);
   readonly #receiversOf: (sender: NodeId) => readonly string[];
   readonly #receipts = new Receipts();
   /** The destinations of all senders that publish receipts. The most recently published destination comes last. */
@@ -33,9 +33,7 @@ export class Deliveries {
     for (const { key: bytes, count } of notified) {
       const key = toHex(bytes);
       if (count <= (this.#newest.get(key)?.count ?? 0)) continue;
-      this.#newest.delete(key);
       this.#newest.set(key, { count, sender });
-      if (this.#newest.size > maxProblems) this.#newest.delete(this.#newest.keys().next().value ?? '');
     }
   }
 

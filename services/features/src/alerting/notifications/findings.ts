@@ -4,26 +4,23 @@ import type { FinderView, FindingDraft } from '../../core/finder.js';
 import { ownExpiryOf } from '../../records/expired-certificates.js';
 import { notificationsKind, receiversKind } from '../../records/notification-records.js';
 import { type Loss, lostSendersKind, maxLosses } from './lost-senders-record.js';
+import { isPresent } from '../../records/finder-view.js';
 
 const network = { type: 'network', nodes: [], name: 'the network' } as const satisfies FindingDraft['subject'];
 const addSender = 'run "starling invite NAME --sender" for another host and join it, or set STARLING_NOTIFY there';
-
-export function isRunning({ state }: Pick<NodeStatus, 'state'>): boolean {
-  return state === 'alive' || state === 'suspect';
-}
 
 /** A network that never had a sender, or never had a second sender, is not reported. */
 export function senderFindings(view: FinderView): FindingDraft[] {
   // A node whose certificate has expired cannot know which senders run.
   if (ownExpiryOf(view) !== undefined) return [];
   const senders = view.nodes.filter(({ id }) => view.record(notificationsKind, id) !== undefined);
-  const [first, second] = senders.filter(isRunning);
+  const [first, second] = senders.filter(isPresent);
   if (first === undefined) return noSender(view, senders);
   return [...(second === undefined ? tooFewSenders(view, first) : []), ...lostReceivers(view, senders)];
 }
 
 function noSender(view: FinderView, absent: readonly NodeStatus[]): FindingDraft[] {
-  const publisher = view.nodes.find((node) => isRunning(node) && view.record(lostSendersKind, node.id)?.senders.length);
+  const publisher = view.nodes.find((node) => isPresent(node) && view.record(lostSendersKind, node.id)?.senders.length);
   const lost = (publisher && view.record(lostSendersKind, publisher.id)?.senders) ?? [];
   if (absent.length + lost.length === 0) return [];
   const names = listOf(absent.length > 0 ? absent.map(({ id }) => view.nameOf(id)) : lost.map(({ name }) => name));
@@ -85,7 +82,7 @@ function lostReceivers(view: FinderView, senders: readonly NodeStatus[]): Findin
     for (const loss of view.record(lostSendersKind, sender.id)?.receivers ?? [])
       if (!sinceByName.has(loss.name)) sinceByName.set(loss.name, latestOf([loss], sender, view));
   if (sinceByName.size === 0) return [];
-  for (const { id } of senders.filter(isRunning))
+  for (const { id } of senders.filter(isPresent))
     for (const name of view.record(receiversKind, id) ?? []) sinceByName.delete(name);
   const detail = 'every sender that had its address is gone';
   return [...sinceByName].slice(0, maxLosses).map(([name, since]) => ({

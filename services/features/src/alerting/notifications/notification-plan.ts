@@ -6,7 +6,7 @@
 import { type Finding, groupBy, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import { causeWaitMs } from '../../core/causes/grouping.js';
-import { type Problem, type Problems, rootOf, type SavedProblem } from '../../core/incidents/problem.js';
+import { type Problem, type Problems, rootOf } from '../../core/incidents/problem.js';
 import { isAbsence, isHarm, isLateness } from '../../core/finding-kinds.js';
 import { allExceptions, type ExceptionSwitch, holds } from '../../core/exceptions.js';
 import type { Receipt } from '../../records/receipts.js';
@@ -21,7 +21,7 @@ import {
 import { affectedLinesOf, itemOf, lateItemOf } from './item.js';
 import { type IncidentSummary, type MessageItem, readNote } from './message.js';
 import { MissedFaults } from './missed-faults.js';
-import { announcedHarmOf, maxLagMs, ProblemNews, replacedCausesOf } from './problem-news.js';
+import { announcedHarmOf, type KnownProblem, maxLagMs, ProblemNews, replacedCausesOf } from './problem-news.js';
 import { followUps, type Reason } from './reason.js';
 import type { Addressee } from './recipients.js';
 import type { Routing } from './routing.js';
@@ -55,18 +55,6 @@ export interface Announcement extends MessageItem {
 export interface Restatement {
   readonly announcement: Announcement;
   readonly receipt: Receipt;
-}
-
-/** What a sender saves about an announced problem, so that it can still send the "resolved" message after a restart. */
-export interface KnownProblem extends SavedProblem {
-  readonly zone?: string | undefined;
-  /** The key of the problem's cause, if the problem is a victim. */
-  readonly causeKey?: string | undefined;
-  /** True if a silence has covered the problem, and people have not been told of the silence's end. */
-  readonly wasSilenced?: boolean;
-  readonly isFlapping?: boolean;
-  /** The title of the last alert. */
-  readonly title?: string | undefined;
 }
 
 export const notificationTimes = {

@@ -3,11 +3,11 @@
  * the entry spreads to all nodes. No member can sign such an entry, so no member can lead people to its own site.
  */
 import { type PageResponse, ProblemError } from '@starling/contract';
+import type { ReplicatedEntry } from '@starling/gossip/format';
 import { operatorKeySettings } from '@starling/network/replicated';
 import { setting, type ValidSettingValues } from '@starling/runtime';
 import type { FeatureContext, RunningFeature } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
-import type { ReplicatedEntry } from '../../core/replicated/entries.js';
 import { replicateOperatorEntry } from '../../core/replicated/operator-entry.js';
 import { readPageUrl } from './addresses.js';
 import { type PageAddress, pageAddressCodec, pageEntryKey, pageKind } from './page-record.js';

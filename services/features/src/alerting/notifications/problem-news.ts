@@ -54,6 +54,18 @@ export interface Pending {
   readonly sinceMs: number;
 }
 
+/** What a sender saves about an announced problem, so that it can still send the "resolved" message after a restart. */
+export interface KnownProblem extends SavedProblem {
+  readonly zone?: string | undefined;
+  /** The key of the problem's cause, if the problem is a victim. */
+  readonly causeKey?: string | undefined;
+  /** True if a silence has covered the problem, and people have not been told of the silence's end. */
+  readonly wasSilenced?: boolean;
+  readonly isFlapping?: boolean;
+  /** The title of the last alert. */
+  readonly title?: string | undefined;
+}
+
 /** All times are on the monotonic clock. */
 export class ProblemNews {
   /** The latest occurrence of the problem. */
@@ -113,18 +125,7 @@ export class ProblemNews {
   #wasToldApart = false;
 
   /** `saved` is given for a problem that was announced before a restart. */
-  constructor(
-    problem: Problem,
-    counts: ToldCounts,
-    exceptions: ExceptionSwitch,
-    nowMs: number,
-    saved?: SavedProblem & {
-      readonly zone?: string | undefined;
-      readonly wasSilenced?: boolean;
-      readonly isFlapping?: boolean;
-      readonly title?: string | undefined;
-    },
-  ) {
+  constructor(problem: Problem, counts: ToldCounts, exceptions: ExceptionSwitch, nowMs: number, saved?: KnownProblem) {
     const { state, finding } = problem;
     this.problem = problem;
     this.zone = saved?.zone;

@@ -3,7 +3,8 @@
  * receiver. With these counters, the sender publishes a receipt for every receiver that is meant to get the message.
  * Until a receipt is marked as taken, any sender that has the receiver may deliver the message (debts.ts).
  */
-import type { Finding } from '@starling/contract';
+import { type Finding, maxTimeMs } from '@starling/contract';
+import { BoundedMap } from '@starling/gossip';
 import { type Receipt, receiptCounterOf, receiptLimits } from '../../records/receipts.js';
 import { isFirstNews, isFollowUp } from './delivery-queue.js';
 import type { MessageItem } from './message.js';
@@ -14,7 +15,6 @@ import { keyOf, maxProblems } from './told-counts.js';
  * the receipts of a problem still numbers its message higher than the messages about earlier occurrences.
  */
 const serialStep = 64;
-const maxTimeMs = 8.64e15;
 
 export function receiptKeyOf(finding: Finding, sink: string): string {
   return keyOf(finding, receiptCounterOf(sink));
@@ -33,7 +33,7 @@ export function ownNoteOf({ note, endNote }: MessageItem): string {
 
 export class Receipts {
   /** The most recently changed receipt comes last. */
-  readonly #byKey = new Map<string, Receipt>();
+  readonly #byKey = new BoundedMap<string, Receipt>(maxProblems);
   /** Increases whenever a receipt changes. */
   version = 0;
 
@@ -57,9 +57,7 @@ export class Receipts {
       const known = this.#byKey.get(receipt.key);
       const merged = known === undefined ? receipt : merge(known, receipt);
       if (merged === known) continue;
-      this.#byKey.delete(receipt.key);
       this.#byKey.set(receipt.key, merged);
-      if (this.#byKey.size > maxProblems) this.#byKey.delete(this.#byKey.keys().next().value ?? '');
       this.version++;
     }
   }

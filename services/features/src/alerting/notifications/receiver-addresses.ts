@@ -1,7 +1,12 @@
 /** Caches the IP addresses of the notification services, so that an alert about a DNS outage can still be delivered. */
 import { isIP } from 'node:net';
-import { AddressMemory, addressMemoryLimits, isUnknownHostError, type Scheduler } from '@starling/runtime';
-import type { StoredFileOptions } from '../../core/feature.js';
+import {
+  AddressMemory,
+  addressMemoryLimits,
+  isUnknownHostError,
+  type Scheduler,
+  type StoredFileOptions,
+} from '@starling/runtime';
 import type { Needs } from '../../core/needs.js';
 
 const addressesFile: StoredFileOptions = {

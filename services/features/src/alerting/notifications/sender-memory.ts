@@ -6,14 +6,14 @@
  * web-3 leaves too, every other node publishes all three names, until a new sender runs. A node that joins meanwhile takes
  * the names over.
  */
-import { isExpected, type NodeStatus } from '@starling/contract';
+import { isExpected, minuteMs, type NodeStatus } from '@starling/contract';
 import { mayVanish } from '../../core/ephemeral.js';
 import type { FeatureContext, RunningFeature } from '../../core/feature.js';
 import { currentViewOf, type FinderView } from '../../core/finder.js';
 import { type StateDeclaration, stored } from '../../core/state.js';
 import { notificationsKind, receiversKind } from '../../records/notification-records.js';
-import { isRunning } from './findings.js';
 import { type Loss, type Losses, lostSendersKind, maxLosses, noLosses } from './lost-senders-record.js';
+import { isPresent } from '../../records/finder-view.js';
 
 interface KnownSender {
   /** The node's id. It is empty for a sender that this node knows only from the record of another node. */
@@ -49,7 +49,6 @@ export const sendersFile: StateDeclaration<RememberedSenders> = {
   }),
 };
 
-const minuteMs = 60_000;
 /** How long a sender may be away before it counts as lost. A sender that has left or was forgotten is lost at once. */
 const patienceMs = {
   /** A change of the receivers restarts the senders one after the other. */
@@ -86,7 +85,7 @@ export class SenderMemory {
   /** Returns the losses that this node should publish. */
   update(view: FinderView, monotonicMs: number): Losses {
     const isStarting = monotonicMs - this.#startMs < patienceMs.start;
-    const running = view.nodes.filter((node) => isRunning(node) && view.record(notificationsKind, node.id));
+    const running = view.nodes.filter((node) => isPresent(node) && view.record(notificationsKind, node.id));
     const present = running.map((node) => describeSender(node, view));
     const removed = this.#removedReceivers(present);
     const absent = this.#absentSenders(view, present, { monotonicMs, isStarting }).map((sender): KnownSender => ({
@@ -158,7 +157,7 @@ export class SenderMemory {
     const awaited = new Set(this.#senders.flatMap((sender) => (isLost(sender) ? [] : sender.id)));
     // A sender that only reboots will be the second sender again.
     if (awaited.size > 1) return false;
-    return others.some((node) => isRunning(node) && node.stateSinceSeconds >= newNodeSeconds);
+    return others.some((node) => isPresent(node) && node.stateSinceSeconds >= newNodeSeconds);
   }
 }
 
@@ -210,7 +209,7 @@ function distinguishedFirst(present: readonly KnownSender[], absent: readonly Kn
 
 function patienceMsFor(node: NodeStatus): number {
   if (!isExpected(node)) return 0;
-  if (isRunning(node)) return patienceMs.withoutReceivers;
+  if (isPresent(node)) return patienceMs.withoutReceivers;
   return node.state === 'failed' ? patienceMs.failed : patienceMs.shutDown;
 }
 

@@ -3,7 +3,7 @@
  * so the arrival of a higher counter dates the message on every node.
  */
 import type { Finding } from '@starling/contract';
-import { toHex } from '@starling/gossip';
+import { BoundedMap, toHex } from '@starling/gossip';
 import type { FeatureContext } from '../../core/feature.js';
 import { notificationsKind } from '../../records/notification-records.js';
 import { type Counter, keyOf, maxProblems } from './told-counts.js';
@@ -21,16 +21,14 @@ const alertCounters: readonly Counter[] = ['begun', 'critical', 'unsilenced', 'l
 
 export function watchSentMessages({ network, clock }: FeatureContext): (finding: Finding) => SentMessage[] {
   const startMs = clock.now().monotonicMs;
-  const counts = new Map<string, number>();
+  const counts = new BoundedMap<string, number>(maxProblems);
   let raises: { readonly key: string; readonly count: number; readonly atMs: number }[] = [];
   network.onRecord(notificationsKind, (sender, notified) => {
     const raised = notified
       .map(({ key, count }) => ({ key: toHex(key), count }))
       .filter(({ key, count }) => count > (counts.get(key) ?? 0));
     for (const { key, count } of raised) {
-      counts.delete(key);
       counts.set(key, count);
-      if (counts.size > maxProblems) counts.delete(counts.keys().next().value ?? '');
     }
     const { monotonicMs, wallMs } = clock.now();
     if (raised.length === 0 || monotonicMs - startMs < 1_000 * catchingUpSeconds) return;

@@ -7,8 +7,8 @@ import { isHarm } from '../../core/finding-kinds.js';
 import { type StateDeclaration, stored } from '../../core/state.js';
 import type { Receipt } from '../../records/receipts.js';
 import type { QueuedItem } from './delivery-queue.js';
-import type { KnownProblem } from './notification-plan.js';
 import { type CountsByKey, keyOf } from './told-counts.js';
+import type { KnownProblem } from './problem-news.js';
 
 export interface StoredState {
   readonly counts: CountsByKey;

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { Finding } from '@starling/contract';
-import { fromHex, limits, toHex } from '@starling/gossip';
+import { BoundedMap, fromHex, limits, toHex } from '@starling/gossip';
 import type { Notified } from '../../records/notification-records.js';
 
 /** The number of messages sent about each problem, keyed by the problem's hash in hexadecimal. */
@@ -81,7 +81,7 @@ export class ToldCounts {
   /**
    * For each problem, the number of messages that any node has delivered. The most recently changed entry comes last.
    */
-  readonly #delivered = new Map<string, { readonly count: number; readonly atMs: number }>();
+  readonly #delivered = new BoundedMap<string, { readonly count: number; readonly atMs: number }>(maxProblems);
   /**
    * For each problem, what its count of sent messages will be after this node has delivered everything in its queues.
    */
@@ -179,9 +179,7 @@ export class ToldCounts {
   #raise(key: string, count: number, atMs: number): void {
     if (count <= this.deliveredCount(key)) return;
     if (count >= this.#count(key)) this.#queued.delete(key);
-    this.#delivered.delete(key);
     this.#delivered.set(key, { count, atMs });
-    if (this.#delivered.size > maxProblems) this.#delivered.delete(this.#delivered.keys().next().value ?? '');
     this.version++;
   }
 }

@@ -14,11 +14,11 @@ import {
   type RouteHandlers,
   startMsOf,
 } from '@starling/contract';
+import type { EntryDraft, ReplicatedEntry } from '@starling/gossip/format';
 import { incidentLabelOf } from '../../core/incidents/problem.js';
 import type { Needs } from '../../core/needs.js';
 import { finderViewOf } from '../../core/finder.js';
 import { isHarm, kindOf } from '../../core/finding-kinds.js';
-import type { EntryDraft, ReplicatedEntry } from '../../core/replicated/entries.js';
 import {
   type Acknowledgement,
   decodeAcknowledgement,

@@ -10,6 +10,7 @@ import {
   type Silence,
   startMsOf,
 } from '@starling/contract';
+import type { ReplicatedEntry } from '@starling/gossip/format';
 import { togetherMs } from '../../core/began-together.js';
 import { countsSiteOf } from '../../core/counted-sites.js';
 import { isOwnerSelected, ownerSelectorOf, selectsOwners } from '../../core/policy/owner-selector.js';
@@ -17,7 +18,6 @@ import type { MaintenanceWindow } from '../../core/policy/sections/windows.js';
 import { isSelected, type NodeSelector } from '../../core/policy/selector.js';
 import { isAbsence, kindOf } from '../../core/finding-kinds.js';
 import { allExceptions, type ExceptionSwitch, findException } from '../../core/exceptions.js';
-import type { ReplicatedEntry } from '../../core/replicated/entries.js';
 import { silenceExceptions } from './exceptions.js';
 import { decodeSilence } from './record.js';
 import { openSpanOf } from './windows.js';

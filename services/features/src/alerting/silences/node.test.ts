@@ -1,4 +1,5 @@
 import type { ApiClient, Finding, NodeStatus, RouteHandlers } from '@starling/contract';
+import type { ReplicatedEntry } from '@starling/gossip/format';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
 import { contextOf, unused } from '../../core/context.fixture.js';
@@ -6,7 +7,6 @@ import { allExceptions } from '../../core/exceptions.js';
 import type { PolicyInForce } from '../../core/policy/policy.js';
 import { finderViewOf } from '../../core/finder.js';
 import { notificationsKind } from '../../records/notification-records.js';
-import type { ReplicatedEntry } from '../../core/replicated/entries.js';
 import { createSigner, hourMs } from '../../core/replicated/replicated.fixture.js';
 import { MemoryDirectory, VirtualTime } from '../../platform/virtual-time.fixture.js';
 import { silencesFeature } from './node.js';

@@ -16,6 +16,8 @@
  */
 import { randomBytes } from 'node:crypto';
 import { ProblemError, type RouteHandlers, type Silence, type SilencesResponse } from '@starling/contract';
+import type { EntryDraft } from '@starling/gossip/format';
+import type { Replica } from '@starling/network/replicated';
 import { readBoolean, setting } from '@starling/runtime';
 import { findingKinds } from '../../core/finding-kinds.js';
 import { rulesKind } from '../../core/rules/rules-record.js';
@@ -27,9 +29,7 @@ import { agreedEntrances } from '../../records/entrances/agreed.js';
 import { allFormerNamesOf } from '../../records/entrances/former-names.js';
 import { entrancesKind } from '../../records/entrances/record.js';
 import { notificationsKind, receiversKind } from '../../records/notification-records.js';
-import type { EntryDraft } from '../../core/replicated/entries.js';
 import { majorityClockOf, replicateMemberEntries } from '../../core/replicated/member-entries.js';
-import type { Replica } from '../../core/replicated/node.js';
 import { acknowledgementCheckMs, Acknowledgements } from './acknowledgements.js';
 import { MuteAnnouncements, SilenceAnnouncements } from './announcements.js';
 import { watchForClockJump } from './clock-jumps.js';

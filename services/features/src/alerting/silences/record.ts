@@ -1,5 +1,5 @@
 /** The wire format of silences, which mute the notifications about some findings for a time (PROTOCOL 4.15). */
-import { type ApiClient, type Person, personSources, printable } from '@starling/contract';
+import { type ApiClient, maxTimeMs, type Person, personSources, printable } from '@starling/contract';
 import { fromHex, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
 import { replicatedKind } from '../../core/replicated/entries.js';
 import { firstItems } from '../../records/shrinking.js';
@@ -49,7 +49,6 @@ export interface Acknowledgement extends Pick<SilenceValue, 'by' | 'client' | 'p
 }
 
 const keyIdBytes = 16;
-const maxTimeMs = 8.64e15;
 /** Release 0.2.0 repeats entries with the last two states, but ignores them. */
 const states = { cancelled: 0, active: 1, scheduled: 2, acknowledgement: 3 } as const;
 

@@ -1,8 +1,6 @@
 /** The format of the files `incidents.json` and `incidents-recent.json`. */
+import { maxTimeMs } from '@starling/contract';
 import type { LoggedIncident } from './incident.js';
-
-/** The latest timestamp that a JavaScript `Date` can represent. */
-const maxTimeMs = 8.64e15;
 
 export function formatIncidents(incidents: readonly LoggedIncident[]): string {
   return `${JSON.stringify({ incidents })}\n`;

@@ -2,7 +2,7 @@
  * A signed policy marks its additions: the checks, mutes and rules that a button or a command has added, and that no applied
  * file has had since (PROTOCOL 4.21). `starling apply` keeps the additions, because the author of a file may never have seen them.
  */
-import type { ReplicatedEntry } from '../replicated/entries.js';
+import type { ReplicatedEntry } from '@starling/gossip/format';
 import { readTrailer } from './ancestry.js';
 import type { Item } from './editing.js';
 import type { Policy } from './policy.js';

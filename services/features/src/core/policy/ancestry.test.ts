@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
+import { fittingEntries, type ReplicatedEntry } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
-import { fittingEntries, type ReplicatedEntry } from '../replicated/entries.js';
 import { hasCrossed, packSuccessor } from './ancestry.js';
 import { describeLostItems } from './lost-items.js';
 import { currentLosses, lostEditsOf } from './losses.js';

@@ -3,8 +3,7 @@
  * only the later edit stays, and its ancestors show that its author never saw the earlier edit.
  */
 import { brotliDecompressSync } from 'node:zlib';
-import { fromHex, Reader, toHex, Writer } from '@starling/gossip/format';
-import type { ReplicatedEntry } from '../replicated/entries.js';
+import { fromHex, Reader, type ReplicatedEntry, toHex, Writer } from '@starling/gossip/format';
 import { maxPolicyBytes, packPolicy, policyVersionOf, unpackPolicy } from './packing.js';
 import { maxPackedPolicyBytes } from './record.js';
 

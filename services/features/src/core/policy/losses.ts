@@ -5,10 +5,10 @@
  * every sender derives the same finding.
  */
 import { happened, inState, listOf } from '@starling/contract';
+import type { ReplicatedEntry } from '@starling/gossip/format';
 import type { KeptEntry } from '@starling/network/replicated';
 import type { Lapse } from '../needs.js';
 import type { FinderView, FindingDraft } from '../finder.js';
-import type { ReplicatedEntry } from '../replicated/entries.js';
 import { describeLostItems } from './lost-items.js';
 import { policyVersionOf, unpackPolicy } from './packing.js';
 import { type Loss, policyKind, policyStatusKind } from './record.js';

@@ -14,15 +14,14 @@
  * The saved policy is in force when `start` returns the function `policy`, and so before any rule is evaluated.
  */
 import { type PolicyResponse, ProblemError } from '@starling/contract';
-import { type NodeId, runsMonitor } from '@starling/gossip/format';
-import { type EntryRejection, operatorKeySettings } from '@starling/network/replicated';
+import { type NodeId, type ReplicatedEntry, runsMonitor } from '@starling/gossip/format';
+import { type EntryRejection, operatorKeySettings, type Replica } from '@starling/network/replicated';
 import { readOneOf, readPath, readText, setting, type ValidSettingValues } from '@starling/runtime';
 import { hasCrossed } from './ancestry.js';
 import { checkSettings, requestsPublicSites } from './check-settings.js';
 import type { FeatureContext, Provider } from '../feature.js';
 import type { Lapse, Needs } from '../needs.js';
-import type { ReplicatedEntry } from '../replicated/entries.js';
-import { type Replica, replicate } from '../replicated/node.js';
+import { replicate } from '../replicated/node.js';
 import { watchFile } from '../watch-file.js';
 import { DoubtWatcher, policyFindings } from './findings.js';
 import { followFormerSelf } from './former-self.js';

@@ -12,18 +12,6 @@ import {
 import type { RecordKind } from '../../records/record-kind.js';
 import { isEmptyList } from '../../records/shrinking.js';
 
-export {
-  type EntryDraft,
-  type EntryScope,
-  type EntrySigner,
-  fittingEntries,
-  hasValidKey,
-  maxEntryKeyBytes,
-  type ReplicatedEntry,
-  signEntry,
-  signingInputOfEntry,
-} from '@starling/gossip/format';
-
 export type ReplicatedKind = RecordKind<readonly ReplicatedEntry[]> & EntryKind;
 
 /**

@@ -1,8 +1,9 @@
 /** Replicates entries that any member may sign, such as silences and the notes on incidents. */
+import type { Replica } from '@starling/network/replicated';
 import type { FeatureContext } from '../feature.js';
 import type { Needs } from '../needs.js';
 import type { ReplicatedKind } from './entries.js';
-import { type Replica, type ReplicaOptions, replicate } from './node.js';
+import { type ReplicaOptions, replicate } from './node.js';
 import { admittedSigners } from './signers.js';
 
 /** Silences, windows and notes have the time that people meant, even if this machine's clock is wrong. */

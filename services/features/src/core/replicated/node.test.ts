@@ -1,10 +1,10 @@
 /** These tests replicate entries between nodes on a fake network without delay, in virtual time. */
-import { repeatRoundMs } from '@starling/network/replicated';
+import type { ReplicatedEntry } from '@starling/gossip/format';
+import { repeatRoundMs, type Replica } from '@starling/network/replicated';
 import { TaskGroup } from '@starling/runtime';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { MemoryDirectory, VirtualTime } from '../../platform/virtual-time.fixture.js';
-import type { ReplicatedEntry } from './entries.js';
-import { type Replica, type ReplicaContext, replicate } from './node.js';
+import { type ReplicaContext, replicate } from './node.js';
 import { createSigner, hourMs, notesKind as kind } from './replicated.fixture.js';
 import { publishingTo } from '../record-publisher.fixture.js';
 import type { Lapse } from '../needs.js';

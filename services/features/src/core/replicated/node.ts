@@ -1,18 +1,15 @@
 /** Connects a replica of the network to a feature, and words the loss of stored entries for people. */
 import { listOf } from '@starling/contract';
-import type { NodeId } from '@starling/gossip/format';
+import type { NodeId, ReplicatedEntry } from '@starling/gossip/format';
 import {
   type KeptEntry,
   openReplica,
   type Replica,
+  type ReplicaHost,
   type ReplicaOptions as NetworkOptions,
 } from '@starling/network/replicated';
-import type { Scheduler } from '@starling/runtime';
-import type { FeatureContext } from '../feature.js';
-import type { CoreOffers } from '../needs.js';
-import type { ReplicatedEntry, ReplicatedKind } from './entries.js';
-
-export { isEntrySignature, Replica } from '@starling/network/replicated';
+import type { Needs } from '../needs.js';
+import type { ReplicatedKind } from './entries.js';
 
 export interface ReplicaOptions extends Omit<NetworkOptions, 'keepsLapsed' | 'isMissed' | 'onKept'> {
   readonly kind: ReplicatedKind;
@@ -25,20 +22,14 @@ export interface ReplicaOptions extends Omit<NetworkOptions, 'keepsLapsed' | 'is
   readonly describeDisplaced?: (entry: ReplicatedEntry) => string | null;
 }
 
-export interface ReplicaContext {
-  readonly self: { readonly id: NodeId; readonly cluster: string };
+export interface ReplicaContext
+  extends Pick<ReplicaHost, 'self' | 'state' | 'scheduler' | 'clock' | 'log'>, Needs<'guard' | 'noteLapse'> {
   readonly network: {
     statuses(): readonly { readonly id: NodeId; readonly state: string }[];
     record(kind: ReplicatedKind, node: NodeId): readonly ReplicatedEntry[] | undefined;
     onRecord(kind: ReplicatedKind, listener: (node: NodeId, entries: readonly ReplicatedEntry[]) => void): void;
   };
   readonly publish: (kind: ReplicatedKind, entries: readonly ReplicatedEntry[], options: { isUrgent: boolean }) => void;
-  readonly state: FeatureContext['state'];
-  readonly scheduler: Scheduler;
-  readonly guard: (work: () => unknown) => void;
-  readonly noteLapse: CoreOffers['noteLapse'];
-  readonly clock: Pick<FeatureContext['clock'], 'now'>;
-  readonly log: { warn(fields: object, message: string): void };
 }
 
 /** Starts replicating one type of entries, and resolves once the saved entries are loaded. */

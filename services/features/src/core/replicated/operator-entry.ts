@@ -2,10 +2,10 @@
 import type { SeedsResponse } from '@starling/contract';
 import type { EntryRejection, operatorKeySettings } from '@starling/network/replicated';
 import type { ValidSettingValues } from '@starling/runtime';
-import { runsMonitor } from '@starling/gossip/format';
+import { type ReplicatedEntry, runsMonitor } from '@starling/gossip/format';
 import type { FeatureContext } from '../feature.js';
 import type { Needs } from '../needs.js';
-import type { ReplicatedEntry, ReplicatedKind } from './entries.js';
+import type { ReplicatedKind } from './entries.js';
 import { type ReplicaOptions, replicate } from './node.js';
 
 export interface OperatorEntry {

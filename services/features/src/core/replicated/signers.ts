@@ -2,8 +2,7 @@
  * Decides which signers' silences are accepted. Accepting only known nodes is not enough: a silence stays in force
  * after its signer has left, so a node that joins later may never have seen the signer.
  */
-import type { NodeId } from '@starling/gossip/format';
-import type { ReplicatedEntry } from './entries.js';
+import type { NodeId, ReplicatedEntry } from '@starling/gossip/format';
 
 export interface Member {
   readonly id: NodeId;

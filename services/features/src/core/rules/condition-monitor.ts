@@ -1,6 +1,7 @@
 /**
  * Evaluates the threshold rules against this machine's metrics. A rule that fires for a series is called a condition.
  */
+import { groupBy } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
 import { isExplanationOf } from '../../records/earlier-texts.js';
 import type { Reading } from '../feature.js';
@@ -119,12 +120,7 @@ export class ConditionMonitor {
    * publish. `isComplete` is true if the readings cover all metrics of this machine.
    */
   update(readings: readonly Reading[], isComplete: boolean, now: Now): ConditionChanges | null {
-    const byName = new Map<string, Reading[]>();
-    for (const reading of readings) {
-      const named = byName.get(reading.metric.name);
-      if (named === undefined) byName.set(reading.metric.name, [reading]);
-      else named.push(reading);
-    }
+    const byName = groupBy(readings, ({ metric }) => metric.name);
     const failed = byName.get('starling.source.failed')?.filter(({ value }) => value !== 0) ?? [];
     const failedSources = new Set(
       failed.map(({ metric: { attributes } }) => `${attributes['kind']} ${attributes['source']}`),

@@ -1,6 +1,7 @@
 /**
  * The wire format of conditions (record kind 6), which a node raises about its own machine (PROTOCOL 4.8).
  */
+import { maxTimeMs } from '@starling/contract';
 import { encodeUtf8, limits, Reader, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../../records/record-kind.js';
 
@@ -47,8 +48,6 @@ export interface Condition {
 
 /** Maximum field sizes, in bytes of UTF-8. */
 const max = { idBytes: 192, metricBytes: 256, textBytes: 192 } as const;
-/** The latest timestamp that a JavaScript `Date` can represent. */
-const maxTimeMs = 8.64e15;
 const controlCharacter = /\p{Cc}/u;
 
 /** Encodes a node's conditions. Conditions beyond `maxConditions` are dropped, and long texts are truncated. */

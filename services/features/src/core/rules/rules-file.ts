@@ -1,4 +1,5 @@
 /** Parses a rules file, and applies its changes to the default rules. */
+import { dayMs } from '@starling/contract';
 import type { Result } from '@starling/gossip';
 import { garbledReason, isGarbled, readDuration, suggestName } from '@starling/runtime';
 import { getNodeValue, type Node as JsonNode, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
@@ -30,7 +31,6 @@ type WrittenChange = Omit<Change, ThresholdField> & { readonly [Field in Thresho
 type FieldReader = readonly [read: (value: unknown) => WrittenChange | null, expected: string];
 
 const defaults: ReadonlyMap<string, Rule> = new Map(Object.entries(defaultRules));
-const dayMs = 86_400_000;
 const aThreshold =
   'a number without quotes, such as 0.8 for 80 %, a size, such as "10GB", or a duration, such as "25h"';
 const aDuration = 'a duration of at most a day, such as "5m"';

@@ -8,6 +8,7 @@
  *     publish(kind, { isDown: attempts.isDown, quality: attempts.quality });
  *     scheduler.after(attempts.takeExtraAttempt(clock.now()) ? raisedIntervalMs : intervalMs, probe);
  */
+import { dayMs, hourMs } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import { acceptedAfterMs, provisionalMs } from '../../platform/learning.js';
 import { medianOf } from '../../platform/statistics.js';
@@ -45,9 +46,6 @@ export interface QualityLimits {
 export const raisedIntervalMs = 5_000;
 /** A place makes at most this many extra attempts in a row, and earns as many again in an hour. */
 export const maxExtraAttempts = 120;
-
-const hourMs = 3_600_000;
-const dayMs = 24 * hourMs;
 
 export class Attempts {
   limits: QualityLimits;

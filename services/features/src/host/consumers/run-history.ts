@@ -1,8 +1,8 @@
 /** Remembers in which of the last 30 minutes each service of this machine ran. The history is not stored. */
+import { minuteMs } from '@starling/contract';
 import { isContainerUnit } from '../../platform/machine/unit-names.js';
 import { historyMinutes, type ServiceRow } from './services-record.js';
 
-const minuteMs = 60_000;
 /** A systemd service that ends sooner is probably a task of a timer, and leaves the list with its end. */
 const minRunMs = 10 * minuteMs;
 /** A stopped systemd service stays in the list for this time. The engine itself lists a stopped container. */

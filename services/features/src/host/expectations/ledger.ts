@@ -2,10 +2,10 @@
  * The ledger remembers what has worked on this machine, and decides when something that disappears is a fault. The same
  * logic applies to ports, mounts, routes, DNS resolvers and network links. The ledger does no I/O and has no clock.
  */
+import { minuteMs } from '@starling/contract';
 import { scanJitterMs } from '../../platform/machine/machine.js';
 import { type Expectation, expectationId, type ExpectationKind, type ExpectationState } from './record.js';
 
-const minuteMs = 60_000;
 /**
  * How long a new port or mount must exist before its disappearance counts as a fault. There is one time for items that
  * the system started (`managed`), and one for items that a person started by hand (`casual`).

@@ -21,7 +21,9 @@ import type { Expectation, ExpectationKind } from './record.js';
 import type { StoredExpectations } from './stored.js';
 import { ambiguousResult, type RestartLoop, UnitWatcher } from './unit-watcher.js';
 
-export interface ExpectationOptions {
+export interface ExpectationOptions extends Partial<
+  Pick<PortOptions, 'clientFaultOf' | 'isJudgedAsClosed' | 'checkedPorts' | 'servesSite'>
+> {
   readonly machine: Machine;
   /** Which kinds of items this node watches: ports, mounts, routes, DNS or links. */
   readonly kinds: readonly ExpectationKind[];
@@ -29,10 +31,6 @@ export interface ExpectationOptions {
   /** Whether the names of units, programs and users may be published. */
   readonly showsOwners: boolean;
   readonly isRuleOn: (name: string) => boolean;
-  readonly clientFaultOf?: PortOptions['clientFaultOf'];
-  readonly isJudgedAsClosed?: PortOptions['isJudgedAsClosed'];
-  readonly checkedPorts?: PortOptions['checkedPorts'];
-  readonly servesSite?: PortOptions['servesSite'];
   readonly resolvers: Observer;
 }
 

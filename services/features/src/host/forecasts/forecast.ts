@@ -6,13 +6,13 @@
  * - The forecast looks ahead at most twice the window's length, so a short burst is not extrapolated far.
  * - The utilization is above its earlier peaks, unlike a disk that is cleaned up every night.
  */
+import { hourMs } from '@starling/contract';
 
 export interface TimedShare {
   readonly atMs: number;
   readonly share: number;
 }
 
-const hourMs = 3_600_000;
 /**
  * A forecast keeps its past values at four resolutions. These are the intervals between two values, in milliseconds.
  */

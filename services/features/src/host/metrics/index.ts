@@ -7,5 +7,5 @@ export { askOwnMounts } from './own-mounts.js';
 export type { RankedReading } from './reading.js';
 export { selectionKeyOf, selectSeries } from './selection.js';
 export { openTelemetry, readCollectorNames, type Telemetry } from './telemetry.js';
-export { userMetricCollector } from './user-metrics.js';
+export { type UserMetricSources, userMetricCollector } from './user-metrics.js';
 export { watchTextFiles, withoutQuery } from './user-sources.js';

@@ -6,9 +6,10 @@ import { TimerScheduler } from '@starling/runtime';
 import { type Host, type Machine as Reader, openMachine, openSystemHost } from '../../platform/machine/index.js';
 import { metricId } from '@starling/gossip';
 import { startSystemTimer } from '../../../../network/src/clock.js';
-import type { RankedReading, Reading } from './reading.js';
+import type { RankedReading } from './reading.js';
 import { selectSeries } from './selection.js';
 import { openTelemetry, type Telemetry, type TelemetryOptions } from './telemetry.js';
+import type { Reading } from '../../core/feature.js';
 
 /**
  * Reads the real files below `root`, in real or mocked time. The control group of this process is read below `ownRoot`.

@@ -2,8 +2,6 @@
 import type { Reading } from '../../core/feature.js';
 import type { MetricDefinition } from '@starling/gossip';
 
-export type { Reading };
-
 /**
  * A reading before it is known whether this machine has the metric. `value` is null if there is none yet, and undefined
  * if it cannot be read.

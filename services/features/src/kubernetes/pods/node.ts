@@ -10,7 +10,7 @@
  * By default these findings send no notification, because they usually concern the application's owner and not the
  * cluster's operator.
  */
-import { groupBy } from '@starling/contract';
+import { inTurns } from '@starling/contract';
 import type { Feature } from '../../core/feature.js';
 import { containerFindings, reviewLimitKills } from './findings.js';
 import { type ContainerProblem, containersKind } from './record.js';
@@ -46,17 +46,14 @@ export const containersFeature: Feature<typeof containerSettings> = {
       ]);
       if (problems === null) return;
       previous = problems;
-      publish(containersKind, { isNotifying: containers === 'notify', problems: alternating(problems) });
+      // The oldest problem of each fault comes first, so that a cut record keeps both findings.
+      publish(containersKind, {
+        isNotifying: containers === 'notify',
+        problems: inTurns(problems, ({ fault }) => fault),
+      });
     };
     scheduler.after(0, scan);
     scheduler.every(scanIntervalMs, scan);
     return presenting;
   },
 };
-
-/** Lists the oldest problem of each fault first, then the second oldest, so that a cut record keeps both findings. */
-function alternating(problems: readonly ContainerProblem[]): ContainerProblem[] {
-  const byFault = groupBy(problems, ({ fault }) => fault);
-  const ranked = [...byFault.values()].flatMap((ofFault) => ofFault.map((problem, rank) => ({ problem, rank })));
-  return ranked.sort((a, b) => a.rank - b.rank).map(({ problem }) => problem);
-}

@@ -7,7 +7,7 @@ import { type GraphPart, type Need, type SubjectId, subjectId } from '../../core
 import type { FinderView, FindingDraft } from '../../core/finder.js';
 import { togetherMs } from '../../core/began-together.js';
 import { factsOfReport } from '../../records/earlier-texts.js';
-import { type Call, hasFailed } from '../../records/kubernetes/pod-edges.js';
+import type { Call } from '../../records/kubernetes/pod-edges.js';
 import { scaledToZero } from '../../records/kubernetes/report-texts.js';
 import {
   type ReportedCluster,
@@ -18,6 +18,7 @@ import {
 import { hasOwnFault, obstacleOf } from './obstacles.js';
 import { callMapOf, isController, isRouter } from './routers.js';
 import { quietIf } from '../../core/quiet.js';
+import { isFailing } from '../../records/used-ports.js';
 
 /** Callers that are being stopped together with their server have ended after this time. */
 const unservedMs = 60_000;
@@ -29,7 +30,7 @@ export function callFindings(cluster: ReportedCluster, view: FinderView): Findin
   const { reports, scope } = cluster;
   const isNotifying = notifiesAboutApplications(cluster);
   const failing = [...callMapOf(view).byService.values()].flatMap((calls) => [
-    ...groupBy(calls.filter(hasFailed), ({ caller }) => caller).values(),
+    ...groupBy(calls.filter(isFailing), ({ caller }) => caller).values(),
   ]);
   return [
     ...failing.flatMap((calls) => unreachableFinding(calls, isNotifying, view)),
@@ -86,9 +87,9 @@ function unreachableFinding(calls: readonly Call[], isNotifying: boolean, view: 
 function unservedFinding(report: WorkloadReport, view: FinderView): FindingDraft {
   const { name: service, reason, sinceMs } = report;
   const isStopped = isScaledToZero(report);
-  const failed = callMapOf(view).byService.get(service)?.filter(hasFailed) ?? [];
+  const failed = callMapOf(view).byService.get(service)?.filter(isFailing) ?? [];
   const awaiting = awaitingCallersOf(service, view);
-  const seen = callersOf(service, view, failed.length > 0 ? hasFailed : ({ state }): boolean => state !== 'idle');
+  const seen = callersOf(service, view, failed.length > 0 ? isFailing : ({ state }): boolean => state !== 'idle');
   const callers = [...new Set([...seen, ...awaiting])].sort();
   const isNote = awaiting.length > 0 && failed.length === 0 && Date.parse(view.asOf.time) - sinceMs >= unservedMs;
   const names = listOf(callers);
@@ -143,7 +144,7 @@ function sharedNeedFindings(reports: readonly WorkloadReport[], view: FinderView
     const sinceMs = Math.min(...startsMs, Date.parse(view.asOf.time));
     const isTogether = callers.length >= 2 && Math.max(...startsMs) - sinceMs <= togetherMs.readinessProbes;
     const isExplained =
-      callers.flatMap(callsOf).some(hasFailed) || reportsAbout(view, service).some(({ state }) => state === 'unready');
+      callers.flatMap(callsOf).some(isFailing) || reportsAbout(view, service).some(({ state }) => state === 'unready');
     return isTogether && !isExplained ? { service, callers: listOf(callers), sinceMs } : [];
   });
   return [...groupBy(suspects, ({ callers }) => callers).values()]
@@ -234,7 +235,7 @@ function needsOfCaller(workload: string, view: FinderView): Need[] {
     const need: Need = { subject: subjectId('service', '', service), origin: 'learned', ports };
     if (isOwnFault || (!isDead && !awaited.includes(service) && calls.every(({ state }) => state === 'idle')))
       return { ...need, state: 'idle' as const };
-    const failed = calls.filter(hasFailed);
+    const failed = calls.filter(isFailing);
     if (failed.length === 0) return need;
     const failing: Need = { ...need, state: 'failing', failingSinceMs: failingSinceMs(failed, view) };
     return [failing, { ...failing, subject: pathTo(service) }];
@@ -255,7 +256,7 @@ function needsOfService(service: string, view: FinderView): Need[] {
 }
 
 function needsOfPath(service: string, view: FinderView): Need[] {
-  const failed = callMapOf(view).byService.get(service)?.filter(hasFailed) ?? [];
+  const failed = callMapOf(view).byService.get(service)?.filter(isFailing) ?? [];
   const parts = [...new Set(failed.map(({ node }) => node))].flatMap((node) =>
     ['services', 'kube-proxy'].map((part): Need => ({
       subject: subjectId('cluster', node, part),

@@ -1,7 +1,8 @@
 /** What is known of each reason why pods do not run, and the rules that decide where such a fault lies. */
 import { factsOfReport } from '../../records/earlier-texts.js';
-import type { ClusterWorkload, Obstacle } from '../../platform/kubernetes/cluster.js';
+import type { ClusterWorkload } from '../../platform/kubernetes/cluster.js';
 import type { WorkloadReport } from '../../records/kubernetes/workloads-record.js';
+import type { Obstacle } from '../../platform/kubernetes/pods.js';
 
 export type Reason = Obstacle | 'out-of-memory';
 

@@ -5,13 +5,12 @@ import { append } from '../../records/kubernetes/agreement.js';
 import type {
   ClusterWarning,
   ClusterWorkload,
-  PodState,
   WorkloadSnapshot,
   WorkloadWatch,
 } from '../../platform/kubernetes/cluster.js';
 import type { ApplicationMap } from '../../records/kubernetes/pod-edges.js';
 import { workloadOfPod } from '../../platform/kubernetes/pod-names.js';
-import type { WorkloadPod } from '../../platform/kubernetes/pods.js';
+import type { PodState, WorkloadPod } from '../../platform/kubernetes/pods.js';
 import { imageNameOf, maxReasonBytes, obstacleTexts } from '../../records/kubernetes/report-texts.js';
 import { keyOf } from '../../records/kubernetes/reports.js';
 import type { Reporter, WatchRound } from '../../core/cluster-watcher.js';

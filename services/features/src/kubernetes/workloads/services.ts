@@ -1,6 +1,6 @@
 /** Runs on the elected watchers: reports which workloads are behind the Services in use, and why a Service has no server. */
 import type { ClusterService, WorkloadWatch } from '../../platform/kubernetes/cluster.js';
-import { type ApplicationMap, hasFailed, maxListedPorts } from '../../records/kubernetes/pod-edges.js';
+import { type ApplicationMap, maxListedPorts } from '../../records/kubernetes/pod-edges.js';
 import { workloadOfPod } from '../../platform/kubernetes/pod-names.js';
 import { readTarget } from '../../platform/kubernetes/service-sets.js';
 import type { ReportFacts } from '../../records/kubernetes/report-facts.js';
@@ -8,6 +8,7 @@ import { scaledToZero } from '../../records/kubernetes/report-texts.js';
 import { fact, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
 import { SustainedSet } from '../../platform/sustained.js';
 import type { WorkloadHistory } from './history.js';
+import { isFailing } from '../../records/used-ports.js';
 
 /** Stands for the probes of cluster DNS among the names of checks, which contain no spaces. */
 export const dnsCheck = 'cluster DNS';
@@ -81,7 +82,7 @@ export class ServiceReporter {
         map.byService.get(service)?.some(({ state }) => state !== 'idle'),
     );
     const faults = this.#faultsOf(used, round);
-    const hasFailingCaller = (service: string): boolean => map.byService.get(service)?.some(hasFailed) === true;
+    const hasFailingCaller = (service: string): boolean => map.byService.get(service)?.some(isFailing) === true;
     this.#dateFaults([...faults.keys()], round);
     // A large cluster always has some broken Services, which must not displace a Service whose callers fail.
     const rankOf = ({ name }: WorkloadReport): number => Number(!hasFailingCaller(name) && !checkedServices.has(name));
@@ -108,7 +109,7 @@ export class ServiceReporter {
       .filter((service) => faults.has(service) || hasFailingCaller(service))
       .flatMap((service) => [
         ...this.workloadsBehind(service),
-        ...(map.byService.get(service) ?? []).filter(hasFailed).map(({ caller }) => caller),
+        ...(map.byService.get(service) ?? []).filter(isFailing).map(({ caller }) => caller),
       ]);
     return {
       urgent,
@@ -210,7 +211,7 @@ function closedPortOf(
   const lists = backers.flatMap((workload) => listeners.get(workload) ?? []).map((listener) => listener.ports);
   if (lists.length === 0 || lists.some(({ length }) => length >= maxListedPorts)) return undefined;
   const closed = ports.filter((port) => !lists.flat().includes(port));
-  const isRefused = byService.get(service)?.some((call) => hasFailed(call) && call.isRefused) === true;
+  const isRefused = byService.get(service)?.some((call) => isFailing(call) && call.isRefused) === true;
   return closed.length === ports.length || isRefused ? closed[0] : undefined;
 }
 

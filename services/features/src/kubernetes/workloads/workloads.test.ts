@@ -5,7 +5,6 @@ import { type FinderView, finderViewOf } from '../../core/finder.js';
 import type {
   ClusterWarning,
   ClusterWorkload,
-  Obstacle,
   WorkloadSnapshot,
   WorkloadWatch,
 } from '../../platform/kubernetes/cluster.js';
@@ -20,6 +19,7 @@ import { WorkloadHistory } from './history.js';
 import { hasOwnFault, placesOf } from './obstacles.js';
 import { WorkloadReporter } from './reporter.js';
 import { namespaceFilter, serviceOfHost } from '../../platform/kubernetes/selection.js';
+import type { Obstacle } from '../../platform/kubernetes/pods.js';
 
 const healthy: ClusterWorkload = {
   name: '',

@@ -2,10 +2,10 @@
  * Detects a rise in one link's round-trip time. The shortest round trip in a time window is used, because busy
  * processes can only make a round trip longer.
  */
+import { hourMs } from '@starling/contract';
 import { acceptedAfterMs } from '../../platform/learning.js';
 import type { LinkFault } from './record.js';
 
-const hourMs = 3_600_000;
 /** A new link is measured more often until it has this many samples, in order to learn its usual round-trip time. */
 const firstSamples = 8;
 const minLongSamples = 5;

@@ -1,6 +1,6 @@
+import type { LinkReading, ProbeResult, ProbeType } from '@starling/runtime';
 import { describe, expect, it } from 'vitest';
 import { LinkMonitor, monitorLimits, type Thresholds } from './link-monitor.js';
-import type { LinkReading, ProbeResult, ProbeType } from '../../core/links.js';
 import { linksKind, noLinks } from './record.js';
 
 /** Creates a link monitor with one peer, named `peer`, and a fake network path that the test can degrade. */

@@ -3,7 +3,7 @@
  * loss, the node sends bursts of pings. Two lossy bursts in a row mark the link as bad, and two clean bursts mark it as
  * good again.
  */
-import type { LossReading, PacketCount } from '../../core/links.js';
+import type { LossReading, PacketCount } from '@starling/runtime';
 import type { LinkFault } from './record.js';
 
 /**

@@ -3,7 +3,8 @@
  * a firewall, is not reported as unreachable.
  */
 import type { Address } from '@starling/gossip';
-import type { Links, ProbeResult } from '../../core/links.js';
+import type { ProbeResult } from '@starling/runtime';
+import type { Links } from '../../core/links.js';
 
 /** A peer counts as unreachable after this many failed probes in a row. Each probe sends six packets. */
 const minFailures = 3;

@@ -3,7 +3,8 @@
  * TCP probe decides, because MSS clamping may still make the path work for TCP.
  */
 import type { Address, NodeId } from '@starling/gossip';
-import type { Links, ProbeResult } from '../../core/links.js';
+import type { ProbeResult } from '@starling/runtime';
+import type { Links } from '../../core/links.js';
 import type { LinkReport } from './record.js';
 
 const minFailures = 3;

@@ -9,6 +9,7 @@
  * nodes have not applied a revocation yet.
  */
 import { inState, listOf, ProblemError, type RevocationsResponse } from '@starling/contract';
+import type { ReplicatedEntry } from '@starling/gossip/format';
 import {
   digestOfRevocations,
   type EntryRejection,
@@ -19,15 +20,12 @@ import type { ValidSettingValues } from '@starling/runtime';
 import type { Feature, FeatureContext } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import type { FindingDraft } from '../../core/finder.js';
-import type { ReplicatedEntry } from '../../core/replicated/entries.js';
 import { replicate } from '../../core/replicated/node.js';
 import { revocationsAppliedKind, revocationsIn, revocationsKind } from './record.js';
 import { quietIf } from '../../core/quiet.js';
 
-const settings = operatorKeySettings;
-
 type OwnNeeds = Needs<'noteLapse' | 'nodesWithout' | 'isRevoked' | 'setRevoked'>;
-type Context = FeatureContext<ValidSettingValues<typeof settings>> & OwnNeeds;
+type Context = FeatureContext<ValidSettingValues<typeof operatorKeySettings>> & OwnNeeds;
 
 const rejectionTexts: Partial<Record<EntryRejection, string>> = {
   'signer-not-allowed':
@@ -37,8 +35,8 @@ const rejectionTexts: Partial<Record<EntryRejection, string>> = {
   full: 'the list of revocations is full. Replace the authority, as docs/operate/certificates.md describes',
 };
 
-export const revocationsFeature: Feature<typeof settings, OwnNeeds> = {
-  settings,
+export const revocationsFeature: Feature<typeof operatorKeySettings, OwnNeeds> = {
+  settings: operatorKeySettings,
   async start(context) {
     const { self, log } = context;
     const apply = followRevocations((revoked, digest, count) => {

@@ -9,11 +9,10 @@
  * A node on which too many hosts behind routers depend advises a further seed (crowding.ts).
  */
 import { ProblemError, type SeedsResponse } from '@starling/contract';
-import { seedListIn } from '@starling/gossip/format';
+import { type ReplicatedEntry, seedListIn } from '@starling/gossip/format';
 import { operatorKeySettings } from '@starling/network/replicated';
 import type { Feature } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
-import type { ReplicatedEntry } from '../../core/replicated/entries.js';
 import { replicateOperatorEntry } from '../../core/replicated/operator-entry.js';
 import { seedsKind } from '../../core/seed-list.js';
 import { noteCrowding } from './crowding.js';

@@ -1,5 +1,5 @@
 /** HTTP handlers that list the recent changes of machines, and that add a user's note (a mark) such as "deploy 42". */
-import { type ChangesResponse, ProblemError, type RouteHandlers } from '@starling/contract';
+import { type ChangesResponse, rejectRequest, type RouteHandlers } from '@starling/contract';
 import { readTime } from '@starling/runtime';
 import type { Needs } from '../../core/needs.js';
 import { currentViewOf, type FinderView } from '../../core/finder.js';
@@ -20,7 +20,7 @@ export function changeHandlers(
     const view = currentViewOf(network);
     // Restore the "+" of a time zone offset, which URL decoding turns into a space if the client did not escape it.
     const start = readTime(from.replace(/(?<=T.*\d) (?=\d\d:?\d\d$)/, '+'), clock.now().wallMs);
-    if (!start.ok) throw new ProblemError('malformed-request', `from: ${start.reason}.`);
+    if (!start.ok) rejectRequest(`from: ${start.reason}.`);
     const only = node === undefined ? undefined : findNode(view.nodes, node);
     const all = new NetworkChanges(view, start.value, Number.POSITIVE_INFINITY);
     const { changes, omitted } =
@@ -34,7 +34,7 @@ export function changeHandlers(
     listChanges: ({ query: { from, node } }) => list(from, node),
     getServicePast: ({ query: { subject = '', from } }) => {
       if (!/^[a-z]+\/\w*\//.test(subject))
-        throw new ProblemError('malformed-request', 'subject: expected an id of /v1/graph, such as "check//shop".');
+        rejectRequest('subject: expected an id of /v1/graph, such as "check//shop".');
       const { asOf, changes } = list(from);
       return { asOf, ...pastOfService(subject, graph(), changes) };
     },
@@ -64,12 +64,9 @@ function answerOf({ asOf, nameOf }: FinderView, changes: readonly PlacedChange[]
  */
 function readMarkText(text: string): string {
   const line = text.replaceAll(/\s+/g, ' ').trim();
-  if (line === '') throw new ProblemError('malformed-request', 'A mark needs a text, such as "deploy 42".');
+  if (line === '') rejectRequest('A mark needs a text, such as "deploy 42".');
   const bytes = Buffer.byteLength(line);
   if (bytes > maxSubjectBytes)
-    throw new ProblemError(
-      'malformed-request',
-      `The text of the mark has ${bytes} bytes. Shorten it to ${maxSubjectBytes}.`,
-    );
+    rejectRequest(`The text of the mark has ${bytes} bytes. Shorten it to ${maxSubjectBytes}.`);
   return line;
 }

@@ -2,7 +2,7 @@
  * Keeps the list of a machine's recent changes, such as upgrades and restarts. Routine changes, such as a nightly
  * restart, are left out.
  */
-import { packagesOf } from '@starling/contract';
+import { hourMs, packagesOf } from '@starling/contract';
 import { typeDefinitions } from './change-types.js';
 import { burstGapMs, isWithin } from './file-changes.js';
 import { type JournalEntry, type ChangeType, journalKind, maxChanges, maxJournalBytes } from './record.js';
@@ -16,7 +16,6 @@ const maxRememberedSubjects = 128;
 const maxRememberedTimes = 8;
 /** A change that happens this many times in an hour counts as routine, and is left out of the journal. */
 const routineTimesPerHour = 4;
-const hourMs = 3_600_000;
 /**
  * Two intervals between repetitions of a change count as equal if they differ by less than this. They rarely match
  * exactly, because the machine is scanned only every 30 s.

@@ -2,6 +2,7 @@
  * Tells when a service has read a changed file. A wrong setting does no harm until the next restart or reload, which may
  * come days later.
  */
+import { BoundedMap } from '@starling/gossip';
 import type { Machine } from '../../platform/machine/machine.js';
 import { purposeOf } from '../../platform/machine/unit-names.js';
 import type { ServicePaths } from './service-paths.js';
@@ -32,7 +33,7 @@ export class ServiceRuns {
   static readonly maxDelayMs: number = 30 * 86_400_000;
   readonly #machine: Machine;
   /** The latest series of each unit. The unit with the latest start or end comes last. */
-  readonly #series = new Map<string, Series>();
+  readonly #series = new BoundedMap<string, Series>(maxUnits);
 
   constructor(machine: Machine) {
     this.#machine = machine;
@@ -78,9 +79,6 @@ export class ServiceRuns {
       : { firstMs: atMs, lastMs: atMs, previousStartMs: known?.lastMs, timesMs, count: 0 };
     if (series.count++ < maxTimes.ofSeries) series.timesMs.push(atMs);
     series.lastMs = atMs;
-    this.#series.delete(unit);
     this.#series.set(unit, series);
-    const [oldest = ''] = this.#series.keys();
-    if (this.#series.size > maxUnits) this.#series.delete(oldest);
   }
 }

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { Reader, Writer } from '@starling/gossip/format';
-import type { StoredFile } from '../../core/feature.js';
+import type { StoredFile } from '@starling/runtime';
 import {
   baseOf,
   continueRecap,

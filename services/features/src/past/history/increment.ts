@@ -2,6 +2,7 @@
  * The wire format of an incremental history update (record kind 1036): a node's values since its last full history
  * snapshot (PROTOCOL 4.11).
  */
+import { maxTimeMs } from '@starling/contract';
 import { limits, Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../../records/record-kind.js';
 import {
@@ -47,7 +48,6 @@ export const maxIncrementSteps = recapSteps.day.max * ratio;
  * resolution, and `day` limits the values at 5-minute resolution.
  */
 const maxValuesOf = { hour: 90, day: 30 } as const;
-const maxTimeMs = 8.64e15;
 const maxByte = 254;
 const missingByte = 255;
 /**

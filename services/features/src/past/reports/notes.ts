@@ -3,10 +3,10 @@
  * week, so each node copies the note into a file of its own. A withdrawal is a note that names the note to erase.
  */
 import { randomBytes } from 'node:crypto';
-import { printable, ProblemError } from '@starling/contract';
+import { printable, ProblemError, rejectRequest } from '@starling/contract';
+import type { ReplicatedEntry } from '@starling/gossip/format';
 import type { FeatureContext } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
-import type { ReplicatedEntry } from '../../core/replicated/entries.js';
 import { majorityClockOf, replicateMemberEntries } from '../../core/replicated/member-entries.js';
 import { fittingNotes, type Note, notesFile } from './kept.js';
 import { noteIdOf, withoutWithdrawn } from './note-ids.js';
@@ -73,12 +73,8 @@ function identityOf({ incident, atMs, text, withdraws = '' }: Note): string {
 /** Joins a note into one line. @throws ProblemError */
 function readNoteText(text: string): string {
   const line = printable(text.replaceAll(/\s+/g, ' ').trim());
-  if (line === '') throw new ProblemError('malformed-request', 'A note needs a text, such as "Rolled back to 4.1".');
+  if (line === '') rejectRequest('A note needs a text, such as "Rolled back to 4.1".');
   const bytes = Buffer.byteLength(line);
-  if (bytes > maxNoteBytes)
-    throw new ProblemError(
-      'malformed-request',
-      `The note has ${bytes} bytes. Shorten it to ${maxNoteBytes}, or split it.`,
-    );
+  if (bytes > maxNoteBytes) rejectRequest(`The note has ${bytes} bytes. Shorten it to ${maxNoteBytes}, or split it.`);
   return line;
 }

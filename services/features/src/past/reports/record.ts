@@ -1,7 +1,8 @@
 /** The wire format of the notes that people add to incidents (PROTOCOL 6.14). */
 import { personSources, printable } from '@starling/contract';
+import type { ReplicatedEntry } from '@starling/gossip/format';
 import { codecOf, field } from '../../records/fields.js';
-import { type ReplicatedEntry, type ReplicatedKind, replicatedKind } from '../../core/replicated/entries.js';
+import { type ReplicatedKind, replicatedKind } from '../../core/replicated/entries.js';
 import type { Note } from './kept.js';
 import { firstItems } from '../../records/shrinking.js';
 

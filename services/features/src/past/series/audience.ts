@@ -2,6 +2,7 @@
 import { groupBy, type NodeStatus, qualifiedNameOf } from '@starling/contract';
 import { limits, type NodeId, runsMonitor } from '@starling/gossip';
 import { findNode } from '../../core/find-node.js';
+import { isPresent } from '../../records/finder-view.js';
 
 export interface Audience {
   /** The running machines that can answer, sorted by id. This node is among them, unless the request leaves it out. */
@@ -16,8 +17,6 @@ export interface Audience {
   /** The machines that a node of the same name has replaced, unless the request names its machines. */
   readonly replaced: readonly { readonly name: string; readonly untilMs: number }[];
 }
-
-const isPresent = ({ state }: NodeStatus): boolean => state === 'alive' || state === 'suspect';
 
 function goneSinceMs({ leftSince, missingSince }: NodeStatus): number {
   const since = leftSince ?? missingSince;

@@ -1,7 +1,6 @@
 /** Lists metrics with their labels, for the search: on one machine, and for the answers of many machines. */
 import { groupBy, type ListedSeriesMetric } from '@starling/contract';
 import { limits } from '@starling/gossip';
-import type { Labels } from './label-filter.js';
 import { describeMetric, titleOfMetric } from './metric-traits.js';
 import {
   encodeListAnswer,
@@ -11,12 +10,9 @@ import {
   type ListQuestion,
   questionLimits,
 } from './payloads.js';
+import type { SeriesMetric } from '../../core/series.js';
 
-interface NamedSeries {
-  readonly name: string;
-  readonly unit: string;
-  readonly attributes: Labels;
-}
+type NamedSeries = Pick<SeriesMetric, 'name' | 'unit' | 'attributes'>;
 
 /** If an answer is too large, it first lists fewer values of each label. */
 const valueCounts = [questionLimits.labelValues, 30, 10, 3, 0] as const;

@@ -1,4 +1,5 @@
 /** The payloads of questions about series, and of their answers (PROTOCOL 7.12). A decoder ignores what follows its last field. */
+import { minuteMs } from '@starling/contract';
 import { Reader, Writer } from '@starling/gossip/format';
 import type { LabelCondition } from './label-filter.js';
 import type { Combination } from './metric-traits.js';
@@ -96,7 +97,6 @@ const questionTypes = { values: 1, list: 2 } as const;
 const groupings = ['none', 'label', 'labels'] as const;
 const statistics = ['mean', 'max'] as const;
 const combinations = [null, 'sum', 'mean'] as const;
-const minuteMs = 60_000;
 const maxMinutes = 2 ** 32 - 1;
 
 const readText = (reader: Reader): string => reader.text(questionLimits.textBytes);

@@ -1,5 +1,5 @@
 /** Turns the parameters of a request to the API into a question, or rejects them with the reason. */
-import { eachSeries, ProblemError, replicaLabel, type RouteHandlers } from '@starling/contract';
+import { dayMs, eachSeries, ProblemError, replicaLabel, type RouteHandlers } from '@starling/contract';
 import { encodeUtf8, limits } from '@starling/gossip/format';
 import { readQueryTime } from '../../core/query-time.js';
 import { type LabelCondition, readFilter, splitMetricId } from './label-filter.js';
@@ -16,7 +16,6 @@ import { minuteMs, tiers } from './store/layout.js';
 export type ValuesQuery = Parameters<RouteHandlers['getSeries']>[0]['query'];
 export type ListQuery = Parameters<RouteHandlers['listSeries']>[0]['query'];
 
-const dayMs = 1_440 * minuteMs;
 const maxAgeMs = 366 * dayMs;
 const defaults = { points: 400, limit: 8 } as const;
 const usualStepsMs = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720, 1_440].map((minutes) => minutes * minuteMs);

@@ -7,8 +7,6 @@ import type { ClusterNetworkPolicy } from './network-policies.js';
 import type { Amounts, ClusterNamespace, ClusterReplicaSet, Labels, Obstacle, PodState, WorkloadPod } from './pods.js';
 import type { RouteWatch } from './routes.js';
 
-export type { Obstacle, PodState };
-
 export interface ClusterMachine {
   readonly name: string;
   /** True if an autoscaler or a cloud has announced the machine's removal, or its Node object is being deleted. */

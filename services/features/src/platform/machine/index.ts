@@ -1,3 +1,4 @@
+export { isLoopback } from './connections.js';
 export * from './errors.js';
 export type * from './host.js';
 export * from './machine.js';

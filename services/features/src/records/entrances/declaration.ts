@@ -1,5 +1,6 @@
 /** What the sources of entrances (entrances/) hand to the checks, which request the entrances (checks/own-entrances.ts). */
 import type { Entrance, UnwatchedSite } from './record.js';
+import type { TcpPort } from '../../platform/machine/engine-api.js';
 
 /** An address at which the owner has declared that visitors arrive by HTTP. */
 export interface Declaration extends Pick<
@@ -74,11 +75,7 @@ export interface ContainerPorts {
   readonly unit: string;
   /** Changes whenever the container may declare other ports. */
   readonly settingsId: string;
-  readonly tcpPorts: readonly {
-    readonly port: number;
-    readonly containerPort: number;
-    readonly address: string | null;
-  }[];
+  readonly tcpPorts: readonly TcpPort[];
 }
 
 export interface EntranceSource {

@@ -2,6 +2,7 @@
  * The wire format of a "recap" (record kind 9): a snapshot of a node's main metrics over the last day, with its conditions
  * and downtimes of the last week (PROTOCOL 4.11).
  */
+import { maxTimeMs } from '@starling/contract';
 import {
   fromHex,
   limits,
@@ -78,8 +79,6 @@ export interface Recap {
 }
 
 export const maxMetricBytes = 256;
-/** The latest timestamp that a JavaScript `Date` can represent. */
-const maxTimeMs = 8.64e15;
 const ratio = recapSteps.day.seconds / recapSteps.hour.seconds;
 const maxLag = ratio - 1;
 /**

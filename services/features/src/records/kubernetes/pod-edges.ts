@@ -7,16 +7,11 @@ import { portField } from '../served-ports.js';
 import { append } from './agreement.js';
 import { firstItems } from '../shrinking.js';
 import { derived } from '../derived.js';
+import { isFailing, type Use } from '../used-ports.js';
 
-/** The fields have the meanings of a `Use` in the dependencies record. */
-export interface ServiceUse {
+export interface ServiceUse extends Pick<Use, 'port' | 'state' | 'sinceMs' | 'isRefused' | 'awaitsServer'> {
   /** The Service, as `namespace/name`. */
   readonly target: string;
-  readonly port: number;
-  readonly state: 'working' | 'idle' | 'suspect' | 'failing';
-  readonly sinceMs: number;
-  readonly isRefused: boolean;
-  readonly awaitsServer: boolean;
 }
 
 /** Short connections that their server has closed first. Each end is named by the Service that its pod is behind. */
@@ -42,10 +37,6 @@ export const maxListedShortCalls = 16;
 /** A workload with more edges, such as an ingress controller, has several entries in the record. */
 export const maxListedUses = 32;
 
-export function hasFailed({ state }: ServiceUse): boolean {
-  return state === 'suspect' || state === 'failing';
-}
-
 /**
  * Splits the workloads into entries, in the order in which a full record keeps them: the entries with a failing edge, the
  * first entry of each other workload, and the rest.
@@ -61,7 +52,7 @@ export function entriesForRecord(workloads: readonly WorkloadEdges[]): WorkloadE
       further.push({ owner, ports: [], uses: uses.slice(start, start + maxListedUses) });
   }
   const all = [...first, ...further];
-  return [...new Set([...all.filter(({ uses }) => uses.some(hasFailed)), ...all])];
+  return [...new Set([...all.filter(({ uses }) => uses.some(isFailing)), ...all])];
 }
 
 /** Most callers use Services of their own namespace, so the record omits that namespace. */
@@ -105,7 +96,7 @@ export const podEdgesKind: RecordKind<readonly WorkloadEdges[]> = {
   isPublishedAtStart: true,
   shrinks: firstItems('some calls of pods'),
   summary: 'The Services that the workloads of a Kubernetes machine use, and whether their attempts fail.',
-  showsFault: (workloads) => workloads.some(({ uses }) => uses.some(hasFailed)),
+  showsFault: (workloads) => workloads.some(({ uses }) => uses.some(isFailing)),
   examples: [
     [],
     [

@@ -2,6 +2,7 @@
  * The ledger of the servers that this machine uses. An edge is earned by regular use, fades when it is no longer used, and
  * fails only while attempts fail. The ledger does no I/O and has no clock.
  */
+import { groupBy, minuteMs } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { tagOf } from '../../records/served-ports.js';
 import { Sustained } from '../../platform/sustained.js';
@@ -12,8 +13,6 @@ import { evidenceOf, freshMs, isInUse, renewedPortsOf, type Sighting } from './s
 import type { PortMove } from './traits.js';
 
 export type { Sighting };
-
-const minuteMs = 60_000;
 
 export const edgeLimits = {
   /** An edge is earned once it was seen in use for this long, in at least three scans. */
@@ -261,11 +260,7 @@ export class EdgeLedger {
 
   /** Returns the earned edges in the form in which they are published: without addresses, and with failures first. */
   uses(): Use[] {
-    const groups = new Map<string, Edge[]>();
-    for (const edge of this.earned) {
-      const key = `${edge.node ?? ''} ${edge.port}`;
-      groups.set(key, [...(groups.get(key) ?? []), edge]);
-    }
+    const groups = groupBy(this.earned, ({ node, port }) => `${node ?? ''} ${port}`);
     const uses = [...groups.values()].flatMap((edges) => useOf(edges, this.#scannedAtMs));
     return byUrgency(uses);
   }

@@ -3,10 +3,10 @@
  * of that end as a peer, and after the handshake both nodes know the address of the other node. A host that runs no
  * node merely sees three failed dials a day.
  */
+import { dayMs } from '@starling/contract';
 import { isAllowedAddress, isPrivateAddress } from '../../platform/probes/address-guard.js';
 import type { Flow } from './flows.js';
 
-const dayMs = 24 * 60 * 60_000;
 /** The gossip drops a dial while two other dials are pending, so an address gets further attempts. */
 const attempts = { perDay: 3, pauseMs: 5 * 60_000, perScan: 2 } as const;
 /** A crawler of a private network makes the node dial this many addresses a day. */

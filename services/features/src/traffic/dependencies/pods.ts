@@ -6,19 +6,13 @@ import type { FeatureContext, RunningFeature } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { currentViewOf } from '../../core/finder.js';
 import { noteBlindSpot } from '../../core/blind-spots.js';
-import {
-  applicationMapOf,
-  hasFailed,
-  entriesForRecord,
-  maxListedUses,
-  podEdgesKind,
-} from '../../records/kubernetes/pod-edges.js';
+import { applicationMapOf, entriesForRecord, maxListedUses, podEdgesKind } from '../../records/kubernetes/pod-edges.js';
 import { clusterViewOf, reportsAbout } from '../../records/kubernetes/workloads-record.js';
 import { addressesOf } from '../../platform/machine/container-names.js';
 import { NamespaceOwners, type NamespaceSource } from './namespaces.js';
 import { followShortCalls } from './pod-short-calls.js';
 import { isWatcher } from './pools.js';
-import { byUrgency } from '../../records/used-ports.js';
+import { byUrgency, isFailing } from '../../records/used-ports.js';
 import { ServiceNames } from './service-names.js';
 import { namespaceEdgesFile } from './stored.js';
 
@@ -79,7 +73,7 @@ export async function learnPodEdges(
       names.lacksNames ? 'cluster DNS has no name for them' : null,
     );
     const edges = entriesForRecord(learned);
-    publish(podEdgesKind, edges, { faults: edges.filter(({ uses }) => uses.some(hasFailed)) });
+    publish(podEdgesKind, edges, { faults: edges.filter(({ uses }) => uses.some(isFailing)) });
   };
   const learner = new NamespaceOwners(context, source, saved.loaded?.owners ?? [], publishEdges);
   // A restart withdraws the published edges, without which no fault of this machine's pods can be explained.

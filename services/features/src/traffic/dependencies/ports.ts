@@ -2,6 +2,7 @@
  * Judges the listening ports of this machine by what their clients need. An open port fails its regular clients if it keeps
  * closing and reopening, if it has moved to the loopback address, or if it does not answer. This file does no I/O.
  */
+import { minuteMs } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import { type TcpSocket, tcpStates } from '../../platform/machine/connections.js';
 import { findRestartLoop } from '../../core/restart-loop.js';
@@ -11,7 +12,6 @@ import { edgeLimits } from './edges.js';
 import { type Flows, sshPort } from './flows.js';
 import type { Silence } from './ss.js';
 
-const minuteMs = 60_000;
 /** A port has regular clients if at least three scans saw clients, with gaps of at most this time. */
 const clientGapMs = 15 * minuteMs;
 const regularScans = 3;

@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
-import { entriesForRecord, hasFailed, podEdgesKind, type ServiceUse } from '../../records/kubernetes/pod-edges.js';
+import { entriesForRecord, podEdgesKind, type ServiceUse } from '../../records/kubernetes/pod-edges.js';
 import { readTarget } from '../../platform/kubernetes/service-sets.js';
 import { VirtualTime } from '../../platform/virtual-time.fixture.js';
 import { ServiceNames } from './service-names.js';
+import { isFailing } from '../../records/used-ports.js';
 
 /** The names of each address, with the ports of their SRV records. */
 const zone: Record<string, Record<string, readonly number[]>> = {
@@ -88,7 +89,7 @@ it('a controller with 300 backends publishes all its failing edges, and displace
     expect(bytes.length).toBeLessThanOrEqual(podEdgesKind.maxBytes);
     return podEdgesKind.decode(bytes) ?? [];
   };
-  expect(published(300).flatMap(({ uses }) => uses.filter(hasFailed))).toHaveLength(300);
+  expect(published(300).flatMap(({ uses }) => uses.filter(isFailing))).toHaveLength(300);
   expect(published(1).flatMap(({ uses }) => uses)).toHaveLength(301);
   expect(published(1)[1]?.owner).toBe('shop/cart');
 });

@@ -5,6 +5,7 @@
  * The text is split into records (log-records.ts), each record is reduced to its message (log-messages.ts), and equal messages
  * are counted (log-patterns.ts).
  */
+import { BoundedMap } from '@starling/gossip';
 import type { WatchedSources } from '../../core/blind-spots.js';
 import { withoutAddresses } from '../../platform/foreign-text.js';
 import { reasonOf } from '../../platform/machine/errors.js';
@@ -81,7 +82,7 @@ export class LogJudge {
   readonly #open: (unit: string) => Log;
   /** The units whose log files could be read at some time. */
   readonly #opened: WatchedSources;
-  readonly #logs = new Map<string, Log>();
+  readonly #logs = new BoundedMap<string, Log>(maxWatchedUnits);
   readonly #readings = new Map<string, Reading>();
   readonly #earlierFaults = new Map<string, EarlierFault>();
   /** The lines that each web server passes on, by the unit of that web server. */
@@ -111,11 +112,8 @@ export class LogJudge {
   /** Notes how long the log files of a unit are now. No content is read. */
   async mark(unit: string, group: string | undefined, nowMs: number): Promise<void> {
     const log = this.#logs.get(unit) ?? this.#open(unit);
-    // A Map keeps its order of insertion, so the first unit is the unit that has not been marked for longest.
-    this.#logs.delete(unit);
+    // Setting the log again makes the map evict the unit that has not been marked for longest.
     this.#logs.set(unit, log);
-    const [oldest = ''] = this.#logs.keys();
-    if (this.#logs.size > maxWatchedUnits) this.#logs.delete(oldest);
     await log.mark(group, nowMs);
     if (log.hasOpenFiles === true) this.#opened.add(unit);
   }

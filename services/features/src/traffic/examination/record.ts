@@ -3,13 +3,11 @@ import { codecOf, field } from '../../records/fields.js';
 import type { RecordKind } from '../../records/record-kind.js';
 import { portField } from '../../records/served-ports.js';
 import { firstItemsOf } from '../../records/shrinking.js';
+import type { Load } from './usual-waits.js';
 
-/** The usual load of one port. usual-waits.ts explains the fields. */
-export interface PortLoad {
+/** The usual load of one port. */
+export interface PortLoad extends Load {
   readonly port: number;
-  readonly waiting: number;
-  readonly slow: number;
-  readonly longestMs: number;
 }
 
 export interface WorkloadWaits {

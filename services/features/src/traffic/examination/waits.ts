@@ -2,6 +2,7 @@
  * Tells unusual waits from usual ones. Blocking reads, long polls and one-way streams wait while all is well, so each edge
  * is compared with its own samples of the last two hours (usual-waits.ts).
  */
+import { groupBy } from '@starling/contract';
 import type { Wait } from '../../records/service-reports.js';
 import type { Connection } from './sockets.js';
 import { type EdgeEnd, edgeKeyOf, type Load, type Reading, UsualWaits } from './usual-waits.js';
@@ -89,7 +90,7 @@ export class WaitJudge {
   /** Takes a sample, and returns the waits that have been unusual in at least two samples. */
   update(connections: readonly Connection[], context: SampleContext): UnusualWait[] {
     const { nowMs, isRegular, symptomAtMsOf } = context;
-    const edges = groupByEdge(connections);
+    const edges = groupBy(connections, edgeKeyOf);
     this.#usual.forgetFaults(symptomAtMsOf, nowMs);
     for (const [key, episode] of this.#episodes) {
       if (isOfEarlierSymptom(episode, context)) this.#episodes.delete(key);
@@ -168,15 +169,6 @@ function isStuck({ wasPrompt, abandoned, longestMs, seenAtMs, answeredAtMs }: Ep
   return (
     wasPrompt && abandoned >= stuck.abandoned && longestMs >= stuck.waitMs && seenAtMs - answeredAtMs >= stuck.afterMs
   );
-}
-
-function groupByEdge(connections: readonly Connection[]): Map<string, Connection[]> {
-  const edges = new Map<string, Connection[]>();
-  for (const connection of connections) {
-    const key = edgeKeyOf(connection);
-    if (edges.get(key)?.push(connection) === undefined) edges.set(key, [connection]);
-  }
-  return edges;
 }
 
 function loadOf(waitsMs: readonly number[]): Load {

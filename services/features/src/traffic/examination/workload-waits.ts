@@ -1,4 +1,5 @@
 /** Lets the usual waits of a workload follow its pods, so that a hang is explained also just after a pod has moved. */
+import { dayMs } from '@starling/contract';
 import type { FeatureContext } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { openUsualValues, type UsualValue } from '../../core/replicated/usual-values.js';
@@ -10,7 +11,6 @@ import type { Baselines, InheritedEdgesOf } from './saved-waits.js';
 import type { UsualEdge } from './usual-waits.js';
 
 const publishIntervalMs = 60_000;
-const dayMs = 86_400_000;
 
 export const workloadWaitsFile: StateDeclaration<readonly UsualValue<readonly PortLoad[]>[]> = {
   name: 'workload-waits.json',

@@ -1,11 +1,11 @@
 /** Scrapes the replicas of each application, shares the room between the applications, and says what is missing. */
-import { groupBy } from '@starling/contract';
+import { groupBy, inTurns } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import { applicationSource } from '../../../core/application-source.js';
 import type { ReplicaValue, SeriesReading } from '../../../core/series.js';
 import type { Probes } from '../../../platform/probes/probes.js';
 import type { RankedReading } from '../reading.js';
-import { type CombinedSeries, combineSamples, heldMs, inTurns, type ReplicaSample } from './combined-series.js';
+import { type CombinedSeries, combineSamples, heldMs, type ReplicaSample } from './combined-series.js';
 import { Replica, type Scrape } from './replica.js';
 import { scrapeIntervalMs } from './rising-total.js';
 import { SeriesNames } from './series-names.js';

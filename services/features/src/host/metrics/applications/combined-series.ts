@@ -1,5 +1,5 @@
 /** The series of one application on this machine, into which the samples of all its replicas flow. */
-import { combinationOf, groupBy, type MetricCombination, replicaNumberLabel } from '@starling/contract';
+import { combinationOf, groupBy, inTurns, type MetricCombination, replicaNumberLabel } from '@starling/contract';
 import { metricId, type MetricDefinition } from '@starling/gossip';
 import type { ReplicaValue, SeriesMetric } from '../../../core/series.js';
 import { sum } from '../counters.js';
@@ -158,10 +158,4 @@ export function combineSamples(
   const series = [...offered, ...absent.sort((a, b) => b.seenAtMs - a.seenAtMs)].slice(0, room);
   for (const one of series) one.add(samplesOf(one), round);
   return { series, cutMetrics: [...new Set(offered.slice(room).map(({ metric }) => metric.name))] };
-}
-
-/** Lists the first item of each group, then the second item of each group, and so on. */
-export function inTurns<Item>(items: readonly Item[], groupOf: (item: Item) => string): Item[] {
-  const ranked = [...groupBy(items, groupOf).values()].flatMap((group) => group.map((item, rank) => ({ item, rank })));
-  return ranked.sort((a, b) => a.rank - b.rank).map(({ item }) => item);
 }

@@ -1,6 +1,8 @@
 /** Saves this machine's month and year of history, and decides when to publish them (PROTOCOL 4.20). */
+import { hourMs } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import type { FeatureContext, StoredFile } from '../../../core/feature.js';
+import type { StoredFile } from '@starling/runtime';
+import type { FeatureContext } from '../../../core/feature.js';
 import type { MeasuredValue } from '../../../core/series.js';
 import { parseFile, serializeHistory } from '../history-store.js';
 import { LongRecorder } from './long-recorder.js';
@@ -22,7 +24,6 @@ export const longHistoryFile = {
   content: 'long history of this machine',
 } as const;
 
-const hourMs = 3_600_000;
 /**
  * How often the month-long and the year-long history are published. Charts fill the time since the last publication
  * from the shorter, more recent histories.
