@@ -22,6 +22,7 @@ const extendedKinds = [
   'container-states',
   'client-traits',
   'reached-ports',
+  'outages',
 ];
 /** Returns how many lists a kind has gained since its first release. */
 const additionsOf = (name: string): number =>
