@@ -12,3 +12,4 @@ export { loadCertificateCheck, type SecuredParts, securedParts } from './secured
 export { networkSettingDefinitions, type NetworkSettings, readNetworkSettings } from './settings.js';
 export { StateFile } from './storage/state-file.js';
 export { probe, type ProbeOptions } from './transport/probes.js';
+export type { ConnectionStatistics, TransportGauges } from './transport/transport.js';

@@ -161,9 +161,7 @@ export class FleetTransport implements Transport {
     const end = this.#ends.get(connection);
     if (end === undefined) return null;
     const { loss, delayMs } = this.#machine.network.roundTrip(this.#machine, end.peer.#machine, gossipPort);
-    const { packets, lost } = end.traffic;
-    const counts = { packetsSent: packets, packetsLost: lost, bytesSent: 0, bytesReceived: 0 };
-    return { tcpReason: null, roundTripMs: 2 * latencyMs + delayMs, lossRatio: loss, ...counts };
+    return { tcpReason: null, roundTripMs: 2 * latencyMs + delayMs, lossRatio: loss, bytesSent: 0, bytesReceived: 0 };
   }
 
   recheckTrust(): void {}

@@ -244,7 +244,7 @@ describe('Driver', () => {
   });
 
   it('reports each measured round trip, even one of less than a millisecond', async () => {
-    const figures = { packetsSent: 1, packetsLost: 0, lossRatio: 0, bytesSent: 1, bytesReceived: 1 };
+    const figures = { lossRatio: 0, bytesSent: 1, bytesReceived: 1 };
     const roundTripsMs = new Map([
       [7, 0],
       [8, null],

@@ -110,8 +110,6 @@ class QuicTransport extends BaseTransport<QuicConnection> {
     return {
       tcpReason: null,
       roundTripMs: target.native.pathStats()[0]?.rtt ?? null,
-      packetsSent: stats.sent,
-      packetsLost: stats.lost,
       lossRatio: target.recentLoss.ratio({ packets: stats.sent, lost: stats.lost }, performance.now()),
       bytesSent: stats.sentBytes,
       bytesReceived: stats.recvBytes,

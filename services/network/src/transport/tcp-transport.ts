@@ -131,7 +131,7 @@ class TcpTransport extends BaseTransport<TcpConnection, TcpTransportOptions> {
     const target = this.connections.get(connection);
     if (target?.phase !== 'open') return null;
     const { tcpReason, roundTripMs, bytesSent, bytesReceived } = target;
-    return { tcpReason, roundTripMs, packetsSent: 0, packetsLost: 0, lossRatio: null, bytesSent, bytesReceived };
+    return { tcpReason, roundTripMs, lossRatio: null, bytesSent, bytesReceived };
   }
 
   /** Pings measure the round trip anyway, and TCP hides loss. */

@@ -61,8 +61,6 @@ export interface ConnectionStatistics {
   readonly tcpReason: TcpReason | null;
   /** Whole milliseconds, 0 for less than one; null when it was not measured. */
   readonly roundTripMs: number | null;
-  readonly packetsSent: number;
-  readonly packetsLost: number;
   /** The lost share of the packets sent in about the last minute; null when it was not measured. */
   readonly lossRatio: number | null;
   readonly bytesSent: number;

@@ -2,8 +2,9 @@
  * Checks what TLS does not: the names and usages of the peer's leaf (docs/PROTOCOL.md 2.1, 2.2). The library has checked its
  * dates and the possession of its key before; the caller checks for how long its chain is trusted.
  */
-import { createHash, X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import { decodeCertificate, equalBytes, parseSpiffeId, type PeerCertificate, type Result } from '@starling/gossip';
+import { sha256 } from '@starling/runtime/certificates';
 
 export type PeerRejectionReason =
   | 'no-certificate'
@@ -25,7 +26,7 @@ export interface OwnLeaf {
 export function ownLeafOf(chainPem: string): OwnLeaf {
   const { raw } = new X509Certificate(chainPem);
   return {
-    fingerprint: fingerprintOf(raw),
+    fingerprint: sha256(raw),
     isShared: decodeCertificate(raw)?.uris.some((uri) => parseSpiffeId(uri)?.form === 'shared') ?? false,
   };
 }
@@ -49,7 +50,7 @@ export function verifyPeerCertificate(
   if (parsed.form === 'gateway') return reject('not-a-node');
   // The holder of a shared leaf can be any number of nodes, so only nodes that use one themselves accept it (docs/PROTOCOL.md 3.1).
   if (parsed.form === 'shared' && !own.isShared) return reject('wrong-uri');
-  const fingerprint = fingerprintOf(der);
+  const fingerprint = sha256(der);
   // This node dialled itself, or its key was copied (docs/PROTOCOL.md 2.4). With a shared leaf, all nodes present the same one.
   if (parsed.form !== 'shared' && equalBytes(fingerprint, own.fingerprint)) return reject('ourselves');
   return { ok: true, value: { fingerprint, uri } };
@@ -57,8 +58,4 @@ export function verifyPeerCertificate(
 
 function reject(reason: PeerRejectionReason): Result<never, PeerRejectionReason> {
   return { ok: false, reason };
-}
-
-function fingerprintOf(der: Uint8Array): Uint8Array {
-  return createHash('sha256').update(der).digest();
 }

@@ -2,7 +2,7 @@
 import { type Counts, type Peer, tcpReasonTexts } from '@starling/contract';
 import { type EngineEvent, rejectionReasons, reportedLimits } from '@starling/gossip';
 import { type ProcessMetricsSources, type Registry, addScrapedMetric, createRegistry } from '@starling/runtime/http';
-import { timerDelays } from '@starling/network';
+import { timerDelays, type TransportGauges } from '@starling/network';
 import { Counter, Gauge, Histogram } from 'prom-client';
 import { addSourceMetrics, type MeasuredSource } from './source-metrics.js';
 import { addTransportMetrics } from './transport-metrics.js';
@@ -13,11 +13,7 @@ export interface MetricsSources extends ProcessMetricsSources {
   /** By name, since the start. */
   readonly transportCounters: () => Readonly<Record<string, number>>;
   /** Null until the transport is open. */
-  readonly transportGauges: () => {
-    readonly connections: number;
-    readonly halfOpen: number;
-    readonly receiveBufferBytes: number;
-  } | null;
+  readonly transportGauges: () => TransportGauges | null;
   readonly sampleIntervalSeconds: () => number;
   /** 0 for a right clock. */
   readonly clockOffsetSeconds: () => number;

@@ -2,14 +2,9 @@
  * Translates names, units and attributes to the conventions of Prometheus, as the specification of OpenTelemetry
  * defines it.
  */
+import type { MetricDefinition } from '@starling/gossip';
 
-export interface MetricIdentity {
-  readonly name: string;
-  readonly attributes: Readonly<Record<string, string>>;
-  /** UCUM. */
-  readonly unit: string;
-  readonly type: 'counter' | 'gauge';
-}
+export type MetricIdentity = Omit<MetricDefinition, 'exponent'>;
 
 export type Labels = Readonly<Record<string, string>>;
 

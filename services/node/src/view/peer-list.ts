@@ -1,17 +1,6 @@
-import type { Peer, TcpReason } from '@starling/contract';
+import type { Peer } from '@starling/contract';
 import type { ConnectionId, EngineEvent, NodeId, Now } from '@starling/gossip';
-
-/** Statistics of a connection from the transport. */
-export interface PeerStatistics {
-  /** The connection's round-trip time in whole milliseconds; null if not measured. */
-  readonly roundTripMs: number | null;
-  /** The share of the packets sent in about the last minute that were lost; null if not measured. */
-  readonly lossRatio: number | null;
-  readonly bytesSent: number;
-  readonly bytesReceived: number;
-  /** Why the connection uses TCP; null for a connection over QUIC. */
-  readonly tcpReason: TcpReason | null;
-}
+import type { ConnectionStatistics } from '@starling/network';
 
 interface Connection {
   readonly peer: NodeId;
@@ -50,7 +39,7 @@ export class PeerList {
   list(
     now: Now,
     nameOf: (id: NodeId) => string | null,
-    statisticsOf: (connection: ConnectionId) => PeerStatistics | null,
+    statisticsOf: (connection: ConnectionId) => ConnectionStatistics | null,
   ): Peer[] {
     return [...this.#connections].map(([id, { peer, direction, push, sinceMs }]) => {
       const {

@@ -1,6 +1,6 @@
 import type { Absence } from '@starling/contract';
 import type { ConnectionId, NodeId, Now, StoredBundle } from '@starling/gossip';
-import type { PeerStatistics } from './peer-list.js';
+import type { ConnectionStatistics } from '@starling/network';
 import type { KeyUse } from './shared-keys.js';
 
 export interface NetworkStateOptions {
@@ -16,7 +16,7 @@ export interface NetworkStateOptions {
   /** Returns a node's current signed messages (bundles) from the gossip engine, newest first. */
   readonly bundlesOf: (id: NodeId) => readonly StoredBundle[];
   /** Returns a connection's statistics, or null if the transport has closed the connection. */
-  readonly peerStatistics: (connection: ConnectionId) => PeerStatistics | null;
+  readonly peerStatistics: (connection: ConnectionId) => ConnectionStatistics | null;
   /** Returns true if seed nodes are configured, but none of their names resolves to an address. */
   readonly areSeedsUnresolved?: () => boolean;
   /** Returns true if seed nodes are configured, but none of them is a running member. This node itself counts as one. */
