@@ -56,6 +56,29 @@ it('the loss of all power is one message with the cluster and its site, one end,
   }
 });
 
+it('the uptime has every second up to the answer, also while an upgrade replaces all pods', async () => {
+  const west = shopCluster('west');
+  const fleet = await Fleet.start({ machines: [consentingHost, ...podsOf(west, 2)], warmUp: '1m' });
+  const unobservedSeconds = async (): Promise<number> => {
+    const { check } = await fleet.api('getCheck', { params: { id: 'shop.test' }, from: 'vps' });
+    return fleet.nowMs / 1_000 - (check.history?.day?.observedSeconds ?? 0);
+  };
+  const before = await unobservedSeconds();
+  for (const { node } of west.machines) {
+    node.stop();
+    await fleet.run('3s');
+    // A new pod has a new key.
+    node.wipe();
+    node.start();
+    await fleet.run('2s');
+  }
+  for (const pause of ['45s', '7s', '95s'] as const) {
+    await fleet.run(pause);
+    expect.soft(Math.abs((await unobservedSeconds()) - before), `after ${pause}`).toBeLessThan(2);
+  }
+  expect(fleet.takeTexts()).toEqual([]);
+});
+
 it('a dead balancer is a warning with both views, also if it ends TLS and still redirects to HTTPS', async () => {
   const fleet = await Fleet.start({ machines: [consentingHost, ...podsOf(shopCluster('west'), 2)], warmUp: '3m' });
   let secureAnswer: ServiceProbeResult = { ...failure, outcome: 'passed', status: 200 };

@@ -91,7 +91,8 @@ describe.runIf(outsideSkipReason === '')(`a host outside the cluster${outsideSki
 
   it('reports the loss of all power within a minute, with the cluster and its site', async () => {
     await expect.poll(async () => siteIn(await askHost('checks'))?.state, poll).toBe('up');
-    await untilFurtherVisits(60);
+    // The installation runs for two minutes, so that the seconds before the host has joined weigh less in the uptime.
+    await untilFurtherVisits(120);
     expect.soft(await gapsInPod()).not.toContain('public-name-unreached');
     expect.soft(outside.messages).toEqual([]);
     outage.earlierMessages = outside.messages.length;
@@ -126,6 +127,8 @@ describe.runIf(outsideSkipReason === '')(`a host outside the cluster${outsideSki
       );
       process.stdout.write(`${text}; its timeline in seconds: ${spans?.join(', ')}\n`);
       expect.soft(Math.abs((availability ?? 0) - truth), text).toBeLessThanOrEqual(0.02);
+      const downSeconds = (1 - (availability ?? 0)) * observedSeconds;
+      expect.soft(Math.abs(downSeconds - (1 - truth) * windowSeconds), text).toBeLessThanOrEqual(10);
     }
   });
 });

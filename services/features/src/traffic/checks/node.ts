@@ -191,6 +191,7 @@ export const checksFeature: Provider<typeof settings, OwnNeeds, Offers> = {
     const timelineOf = (name: string): SiteSpan[] => checks.timelines.spansOf(name, context.clock.now().wallMs);
     const listChecks = (): ChecksResponse => {
       const view = currentViewOf(network);
+      checks.timelines.countUntil(context.clock.now());
       const reports = checks.verdicts(view).map((verdict) => ({
         ...withTimeline(reportCheck(verdict, view, checks.memory.isStarting(verdict)), timelineOf(verdict.check.name)),
         history: reportHistory(checks.totalsOf(verdict.check.name)),

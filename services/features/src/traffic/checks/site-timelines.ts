@@ -54,23 +54,33 @@ export class SiteTimelines {
   /** The spans of the sites that this node does not list yet, or has stopped listing, as while their probers are replaced. */
   readonly #unlisted = new BoundedMap<string, readonly Span[]>(maxUnlistedSites);
   #previous: { readonly verdicts: readonly CheckVerdict[]; readonly alarms: string; readonly atMs: number } | undefined;
+  /** The timelines end at this time on the monotonic clock. */
+  #countedUntilMs: number | undefined;
 
   constructor(availability: Availability) {
     this.#availability = availability;
   }
 
+  /** Extends the timelines, and so the uptimes, to the present. The last evidence holds for the added time. */
+  countUntil({ monotonicMs, wallMs }: Now): void {
+    const elapsedMs = monotonicMs - (this.#countedUntilMs ?? monotonicMs);
+    this.#countedUntilMs = monotonicMs;
+    if (elapsedMs <= 0 || elapsedMs > maxStepMs) return;
+    for (const site of this.#sites.values())
+      site.timeline.append({ fromMs: wallMs - elapsedMs, untilMs: wallMs }, site.present);
+  }
+
   /** Counts the time since the previous call for the previous evidence, and then applies the present evidence. */
-  update(verdicts: readonly CheckVerdict[], view: View, { monotonicMs, wallMs }: Now): void {
+  update(verdicts: readonly CheckVerdict[], view: View, now: Now): void {
+    const { monotonicMs, wallMs } = now;
     const previous = this.#previous;
     const side = sideOf(view);
     const alarms = `${describeAlarms(view)} ${side?.line}`;
     const elapsedMs = monotonicMs - (previous?.atMs ?? monotonicMs);
     if (previous?.alarms === alarms && elapsedMs < minStepMs && haveSameStates(verdicts, previous.verdicts)) return;
     this.#previous = { verdicts, alarms, atMs: monotonicMs };
+    this.countUntil(now);
     const known = this.#sites;
-    const period = { fromMs: wallMs - elapsedMs, untilMs: wallMs };
-    if (elapsedMs > 0 && elapsedMs <= maxStepMs)
-      for (const site of known.values()) site.timeline.append(period, site.present);
     const counters = countersByTimeline(view);
     const verdictsByName = new Map(verdicts.map((verdict) => [verdict.check.name, verdict]));
     const ofCounters = [...counters.keys()].filter((name) => name.startsWith(requestSubjectPrefix));

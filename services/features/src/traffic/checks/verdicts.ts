@@ -164,9 +164,10 @@ function decideOnClusterSite(
   const witnesses = witnessesOf(entrance, view);
   if (entrance.isLost) return decide(check, placesOfLostSite(entrance, probers, witnesses, view), nowMs);
   const verdict = decide(check, countingPlaces(check, probers, view), nowMs);
-  // Pods that have just returned have no result yet. Unless a pod fails, the passes from outside count meanwhile.
-  const awaitsResults =
-    verdict.state === 'unknown' && verdict.failing.length === 0 && probers.some(({ node }) => isHeard(node, view));
+  // Pods that have just returned, or replace stopped pods, have no result yet. The passes from outside count meanwhile,
+  // unless a pod fails, or all probers have fallen silent without a farewell.
+  const areAllSilent = probers.length > 0 && !probers.some(({ node }) => isHeard(node, view));
+  const awaitsResults = verdict.state === 'unknown' && verdict.failing.length === 0 && !areAllSilent;
   if (awaitsResults && witnesses.length > 0 && witnesses.every(({ state }) => state === 'up'))
     return decide(check, witnesses, nowMs);
   if (verdict.state !== 'up' || !failsOnlyOutside(entrance, verdict.places, witnesses, view)) return verdict;
