@@ -2,23 +2,23 @@
 import { currentViewOf, type FinderView } from '../../core/finder.js';
 import type { Problem, Problems } from '../../core/incidents/problem.js';
 import type { Needs } from '../../core/needs.js';
-import { cutKind, type CutReport } from '../../records/cut-record.js';
+import { cutKind, type LineState, type UnheardFault } from '../../records/cut-record.js';
 import { notificationsKind } from '../../records/notification-records.js';
 import { sideOf } from '../../records/side.js';
-import { LineTest, type LineTestOptions } from './line-test.js';
+import type { Line } from './line.js';
 import { ToldCounts } from './told-counts.js';
 import { HandedInFaults, UnheardFaults } from './unheard-faults.js';
 
-type Options = Needs<'publish' | 'network' | 'problems' | 'policy' | 'withSilences'> &
-  Pick<LineTestOptions, 'clock' | 'scheduler' | 'guard'>;
+type Options = Needs<'publish' | 'network' | 'problems' | 'policy' | 'withSilences' | 'clock' | 'guard'>;
 
 export class BehindCut {
+  /** The lines to the receivers of this node. */
+  lines: readonly Line[] = [];
   readonly #options: Options;
   readonly #counts = new ToldCounts();
   readonly #unheard = new UnheardFaults(this.#counts);
   readonly #handedIn = new HandedInFaults(this.#counts, (findings, view) => this.#options.withSilences(findings, view));
-  #lineTest: LineTest | undefined;
-  #report: CutReport = { line: 'untested', faults: [] };
+  #faults: readonly UnheardFault[] = [];
 
   constructor(options: Options) {
     this.#options = options;
@@ -43,21 +43,27 @@ export class BehindCut {
     return handedIn.filter(({ finding }) => !openKeys.has(finding.key));
   }
 
-  testLineAt(receivers: Pick<LineTestOptions, 'sinks' | 'client'>): void {
-    this.#lineTest = new LineTest({ ...this.#options, ...receivers, onChange: (line) => this.#publish({ line }) });
-  }
-
   update(view: FinderView): void {
-    this.#lineTest?.update(sideOf(view) !== null);
-    this.#publish({ faults: this.#unheard.update(this.#options.problems.ended(), view, this.#nowMs) });
+    const { guard, problems } = this.#options;
+    this.#faults = this.#unheard.update(problems.ended(), view, this.#nowMs);
+    this.#publish();
+    for (const line of this.lines)
+      if (sideOf(view) !== null && !line.isLocal) guard(() => line.test().then(() => this.#publish()));
   }
 
   get #nowMs(): number {
     return this.#options.clock.now().monotonicMs;
   }
 
-  #publish(change: Partial<CutReport>): void {
-    this.#report = { ...this.#report, ...change };
-    this.#options.publish(cutKind, this.#report, { isUrgent: true });
+  #publish(): void {
+    this.#options.publish(cutKind, { line: lineStateOf(this.lines), faults: this.#faults }, { isUrgent: true });
   }
+}
+
+/** One distant receiver that answers proves the uplink. A local receiver answers without the uplink, and proves nothing. */
+function lineStateOf(lines: readonly Line[]): LineState {
+  const states = lines.filter(({ isLocal }) => !isLocal).map(({ state }) => state);
+  if (states.length === 0) return lines.length > 0 ? 'local' : 'untested';
+  if (states.includes('works')) return 'works';
+  return states.includes('untested') ? 'untested' : 'down';
 }

@@ -17,43 +17,6 @@ export const failureRule = 'notifications-failing';
 /** After a line has returned, a condition about failed deliveries ends within this time. */
 const recoverySeconds = 90;
 
-/** After a line has returned, the gossip dials again within a minute, and the findings then need some seconds to end. */
-export const settleMs = 75_000;
-
-/**
- * Follows the line to one destination while nodes are absent. The receiver may be reachable again before the gossip has
- * reconnected, and a retry would then report the machines on the other side as missing. So the sender tests a dead line
- * before each retry, and gives the gossip time when the line is back.
- */
-export class Line {
-  readonly #reaches: () => Promise<boolean>;
-  #wasReached = Promise.resolve(true);
-  /** When the line was found to be back, on the monotonic clock. */
-  #backAtMs = Number.NEGATIVE_INFINITY;
-
-  constructor(reaches: () => Promise<boolean>) {
-    this.#reaches = reaches;
-  }
-
-  isSettling(nowMs: number): boolean {
-    return nowMs < this.#backAtMs + settleMs;
-  }
-
-  /** Call this method before a request. The request may be sent only if the line is `open`. */
-  async test(nowMs: () => number): Promise<'open' | 'dead' | 'back'> {
-    if (await this.#wasReached) return 'open';
-    this.#wasReached = this.#reaches();
-    if (!(await this.#wasReached)) return 'dead';
-    this.#backAtMs = nowMs();
-    return 'back';
-  }
-
-  /** @param isSuspect true if a request has failed while nodes are absent */
-  onRequest(isSuspect: boolean): void {
-    this.#wasReached = isSuspect ? this.#reaches() : Promise.resolve(true);
-  }
-}
-
 export class LostSenders {
   /** The incarnation that each absent sender had, and the Unix time at which this node first missed that sender. */
   readonly #absences = new Map<NodeId, { readonly incarnation: number; readonly sinceMs: number }>();

@@ -168,7 +168,7 @@ export class DeliveryQueue {
   }
 
   /**
-   * Returns the next message to send, or null if none is due. The caller must then call `onArrived`, `onFailed` or `onPostponed`.
+   * Returns the next message to send, or null if none is due. The caller must then call `onArrived` or `onFailed`.
    * @param isReady whether a queued notification may be sent now
    * @param retryDelayMs an extra delay before a retry, which keeps several nodes from retrying at once
    */
@@ -206,11 +206,6 @@ export class DeliveryQueue {
     // less.
     const delayMs = count < 2 ? askedMs : Math.max(askedMs, backOffMs);
     this.#finish(nowMs, { error, count: count + 1, sinceMs, retryAtMs: nowMs + delayMs });
-  }
-
-  /** Call this method in place of `onArrived` or `onFailed` if the message was not sent after all. */
-  onPostponed(): void {
-    this.#inFlight = null;
   }
 
   /**

@@ -25,6 +25,7 @@ import { withRecoveringResolvers, withRecoveringSenders } from './broken-line.js
 import { Deliveries } from './deliveries.js';
 import { senderFindings } from './findings.js';
 import { Heartbeat } from './heartbeat.js';
+import { Line } from './line.js';
 import { Notifier, type NotifierOptions } from './notifier.js';
 import type { SinkStatus } from './outlets.js';
 import { type KnownPage, learnPageAddress, pageSettings } from './page-address.js';
@@ -145,7 +146,8 @@ async function startSender(context: Context, page: KnownPage, behindCut: BehindC
   const { self, clock, network, registry } = context;
   const { notify: sinks, notifyHeartbeat: heartbeatAddress } = context.settings;
   const client = context.openReceiverTransport(context);
-  behindCut.testLineAt({ sinks, client });
+  const lines = new Map(sinks.map((sink) => [sink, new Line(sink, client, clock)]));
+  behindCut.lines = [...lines.values()];
   const heartbeat =
     heartbeatAddress && new Heartbeat(self.id, () => client.call(heartbeatAddress), clock.now().monotonicMs);
   const state = await context.state(notificationState);
@@ -159,7 +161,7 @@ async function startSender(context: Context, page: KnownPage, behindCut: BehindC
     },
     send: (sink, message, messageContext) =>
       client.send(sink, sink.receiver.request(message, messageContext, sink.url())),
-    reaches: async (sink) => client.reaches?.(sink) ?? true,
+    lines,
     routes: () => context.policy()?.routes ?? [],
     stored: state.loaded ?? (state.wasDamaged === true ? recoverState(context.problems.interrupted()) : emptyState),
     store: (value) => {

@@ -11,6 +11,7 @@ import { LostSenders, mayBeOfBrokenLine } from './broken-line.js';
 import { presentConventions } from './conventions.js';
 import { type Delivery, DeliveryError, type QueuedItem, queueLimits } from './delivery-queue.js';
 import type { Heartbeat } from './heartbeat.js';
+import type { Line } from './line.js';
 import { linesOf, type Notification, type MessageContext } from './message.js';
 import { type Announcement, NotificationPlan, notificationTimes } from './notification-plan.js';
 import { notificationsKind, receiversKind, senderKind, type SenderState } from '../../records/notification-records.js';
@@ -39,6 +40,7 @@ export interface NotifierOptions extends OutletOptions, Needs<'publish' | 'guard
   readonly log: Pick<FeatureContext['log'], 'info' | 'warn'>;
   readonly routes: () => readonly Route[];
   readonly heartbeat: Heartbeat | null;
+  readonly lines?: ReadonlyMap<Sink, Line>;
   readonly pageUrl: string | null;
   /**
    * Delivers one message to one destination.
@@ -173,8 +175,6 @@ export class Notifier {
     this.#view = view;
     this.#hasAbsentNodes = view.hasAbsentNodes;
     this.#restsUntilMs = this.#nowMs + restingIntervalMs;
-    // A line that was dead for an earlier message says nothing about the next message.
-    for (const { line, queue } of this.#outlets.all) if (!view.hasAbsentNodes || queue.isEmpty) line.onRequest(false);
     this.#conventions = view.conventions;
     this.#senderDelay.keepOnly(view.senders);
     this.onTick();
@@ -422,26 +422,27 @@ export class Notifier {
   }
 
   #sendNext(outlet: Outlet): void {
-    if (this.#nowMs < this.#sendsFromMs || (this.#hasAbsentNodes && outlet.line.isSettling(this.#nowMs))) return;
+    // If nodes are absent and a message fails, a dead line may be the cause of both.
+    const line = this.#hasAbsentNodes ? this.#options.lines?.get(outlet.sink) : undefined;
+    const isRetry = outlet.queue.lastError !== null && !outlet.queue.isEmpty;
+    if (isRetry) this.#options.guard(() => line?.test());
+    if (this.#nowMs < this.#sendsFromMs || line?.state === 'returning') return;
     const delivery = outlet.queue.next(
       this.#nowMs,
       (announcement) => this.#isReady(outlet, announcement) && !this.#waitsForClaim(outlet, announcement),
       (announcement) => this.#retryDelayMs(outlet, announcement),
     );
-    if (delivery !== null) this.#options.guard(() => this.#deliver(outlet, delivery));
+    if (delivery !== null) this.#options.guard(() => this.#deliver(outlet, delivery, isRetry && line?.state === 'dead'));
   }
 
-  async #deliver(outlet: Outlet, { message, announcements }: Delivery): Promise<void> {
+  /** A retry on a dead line fails without a request, which could arrive just before the absent nodes return. */
+  async #deliver(outlet: Outlet, { message, announcements }: Delivery, isLineDead: boolean): Promise<void> {
     const { log } = this.#options;
-    const { sink, queue, line } = outlet;
-    const state = this.#hasAbsentNodes ? await line.test(() => this.#nowMs) : 'open';
-    if (state === 'back') return queue.onPostponed();
-    const error =
-      state === 'dead'
-        ? new DeliveryError(queue.lastError ?? 'no answer in time')
-        : await this.#attempt(outlet, this.#routing?.withCauseElsewhere(message, receiverNameOf(sink.name)) ?? message);
-    if (state === 'dead') outlet.failures++;
-    else line.onRequest(error !== null && this.#hasAbsentNodes);
+    const { sink, queue } = outlet;
+    const error = isLineDead
+      ? new DeliveryError(queue.lastError ?? 'no answer in time')
+      : await this.#attempt(outlet, this.#routing?.withCauseElsewhere(message, receiverNameOf(sink.name)) ?? message);
+    if (isLineDead) outlet.failures++;
     if (error === null) {
       queue.onArrived(this.#nowMs);
       const text = linesOf(message, this.#context.now, { maxBytes: 2_000, omitsSeverity: true }).join('; ');

@@ -3,7 +3,6 @@ import type { NodeId, Now } from '@starling/gossip';
 import type { KnownNetwork } from '../../core/feature.js';
 import { receiptLimits, receiptsKind, type ReceiptsRecord } from '../../records/receipts.js';
 import { receiverNameOf, type Sink, sinkIdOf } from './addresses.js';
-import { Line } from './broken-line.js';
 import { Debts } from './debts.js';
 import { asMissed, DeliveryQueue } from './delivery-queue.js';
 import type { Announcement } from './notification-plan.js';
@@ -18,7 +17,6 @@ export interface Outlet {
   readonly sink: Sink;
   readonly queue: DeliveryQueue;
   readonly debts: Debts;
-  readonly line: Line;
   failures: number;
   /** When the destination last took a message from this node; 0 if that is unknown. */
   takenAtMs: number;
@@ -36,8 +34,6 @@ export interface OutletOptions {
   readonly self: { readonly id: NodeId };
   readonly sinks: readonly Sink[];
   readonly stored: StoredState;
-  /** Resolves to false if the line to a destination is dead. */
-  readonly reaches?: (sink: Sink) => Promise<boolean>;
 }
 
 export class Outlets {
@@ -49,7 +45,7 @@ export class Outlets {
   /** The destinations that only other senders have. */
   #foreignSinks: readonly Addressee[] = [];
 
-  constructor({ self, sinks, stored, reaches }: OutletOptions, counts: ToldCounts, nowMs: number) {
+  constructor({ self, sinks, stored }: OutletOptions, counts: ToldCounts, nowMs: number) {
     this.#self = self.id;
     this.#counts = counts;
     this.owedEnds = new OwedEnds(counts);
@@ -73,8 +69,7 @@ export class Outlets {
         else debts.resume(item.announcement);
         if (item.announcement.status === 'ended') this.owedEnds.add(item.announcement);
       }
-      const line = new Line(async () => reaches?.(sink) ?? true);
-      return { sink, queue, debts, line, failures: 0, takenAtMs: stored.takenAtMs?.[sink.name] ?? 0 };
+      return { sink, queue, debts, failures: 0, takenAtMs: stored.takenAtMs?.[sink.name] ?? 0 };
     });
   }
 

@@ -11,8 +11,8 @@ import type { Vote } from './record.js';
 const privateName = /^[^.]*$|\.(?:local|localhost|localdomain|lan|home|internal|corp|arpa|svc)\.?$/;
 /** After a loss, an idle node is missed, and its checks move to other probers, within this time. */
 const takeoverMs = 120_000;
-/** A side with a sender usually knows the state of its line within this time of a loss. */
-const lineTestMs = 45_000;
+/** A side with a sender knows the state of its line within this time of a loss. */
+export const lineTestMs = 60_000;
 
 /** Returns true if the check's target has a public name or address. */
 export function isOutside({ target: { host }, isOnEachNode, machine, entrance }: ServiceCheck): boolean {

@@ -21,7 +21,7 @@ import {
 import { type Side, sideOf } from '../../records/side.js';
 import type { Availability } from './availability.js';
 import { CountedHarm, type GoodTimes } from './counted-harm.js';
-import { isLineTestOver, isOutside } from './own-line.js';
+import { isLineTestOver, isOutside, lineTestMs } from './own-line.js';
 import { confirmedSpans, type Evidence, filled, type Period, type Span, Timeline, within } from './timeline.js';
 import { type CheckPlace, type CheckVerdict, localVerdictOf } from './verdicts.js';
 
@@ -33,8 +33,6 @@ type View = Pick<FinderView, 'asOf' | 'nodes' | 'record' | 'localTime'>;
 const maxStepMs = 300_000;
 /** While no evidence changes, the time is counted in steps of at least this length. */
 const minStepMs = 10_000;
-/** A side learns within this time that its line is down. */
-const lineTestMs = 90_000;
 const maxCounterTimelines = 300;
 const maxUnlistedSites = 2_000;
 const noCounters: readonly PlacedCounter[] = [];
