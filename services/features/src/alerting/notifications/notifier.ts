@@ -11,7 +11,6 @@ import { LostSenders, mayBeOfBrokenLine } from './broken-line.js';
 import { presentConventions } from './conventions.js';
 import { type Delivery, DeliveryError, type QueuedItem, queueLimits } from './delivery-queue.js';
 import type { Heartbeat } from './heartbeat.js';
-import type { Line } from './line.js';
 import { linesOf, type Notification, type MessageContext } from './message.js';
 import { type Announcement, NotificationPlan, notificationTimes } from './notification-plan.js';
 import { notificationsKind, receiversKind, senderKind, type SenderState } from '../../records/notification-records.js';
@@ -40,7 +39,6 @@ export interface NotifierOptions extends OutletOptions, Needs<'publish' | 'guard
   readonly log: Pick<FeatureContext['log'], 'info' | 'warn'>;
   readonly routes: () => readonly Route[];
   readonly heartbeat: Heartbeat | null;
-  readonly lines?: ReadonlyMap<Sink, Line>;
   readonly pageUrl: string | null;
   /**
    * Delivers one message to one destination.
@@ -423,7 +421,7 @@ export class Notifier {
 
   #sendNext(outlet: Outlet): void {
     // If nodes are absent and a message fails, a dead line may be the cause of both.
-    const line = this.#hasAbsentNodes ? this.#options.lines?.get(outlet.sink) : undefined;
+    const line = this.#hasAbsentNodes ? outlet.line : undefined;
     const isRetry = outlet.queue.lastError !== null && !outlet.queue.isEmpty;
     if (isRetry) this.#options.guard(() => line?.test());
     if (this.#nowMs < this.#sendsFromMs || line?.state === 'returning') return;
@@ -432,7 +430,8 @@ export class Notifier {
       (announcement) => this.#isReady(outlet, announcement) && !this.#waitsForClaim(outlet, announcement),
       (announcement) => this.#retryDelayMs(outlet, announcement),
     );
-    if (delivery !== null) this.#options.guard(() => this.#deliver(outlet, delivery, isRetry && line?.state === 'dead'));
+    if (delivery !== null)
+      this.#options.guard(() => this.#deliver(outlet, delivery, isRetry && line?.state === 'dead'));
   }
 
   /** A retry on a dead line fails without a request, which could arrive just before the absent nodes return. */

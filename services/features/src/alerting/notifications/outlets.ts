@@ -5,6 +5,7 @@ import { receiptLimits, receiptsKind, type ReceiptsRecord } from '../../records/
 import { receiverNameOf, type Sink, sinkIdOf } from './addresses.js';
 import { Debts } from './debts.js';
 import { asMissed, DeliveryQueue } from './delivery-queue.js';
+import type { Line } from './line.js';
 import type { Announcement } from './notification-plan.js';
 import { OwedEnds } from './owed-ends.js';
 import { lacksAlert, receiptKeyOf, Receipts } from './receipts.js';
@@ -17,6 +18,7 @@ export interface Outlet {
   readonly sink: Sink;
   readonly queue: DeliveryQueue;
   readonly debts: Debts;
+  readonly line: Line | undefined;
   failures: number;
   /** When the destination last took a message from this node; 0 if that is unknown. */
   takenAtMs: number;
@@ -34,6 +36,7 @@ export interface OutletOptions {
   readonly self: { readonly id: NodeId };
   readonly sinks: readonly Sink[];
   readonly stored: StoredState;
+  readonly lines?: ReadonlyMap<Sink, Line>;
 }
 
 export class Outlets {
@@ -45,7 +48,7 @@ export class Outlets {
   /** The destinations that only other senders have. */
   #foreignSinks: readonly Addressee[] = [];
 
-  constructor({ self, sinks, stored }: OutletOptions, counts: ToldCounts, nowMs: number) {
+  constructor({ self, sinks, stored, lines }: OutletOptions, counts: ToldCounts, nowMs: number) {
     this.#self = self.id;
     this.#counts = counts;
     this.owedEnds = new OwedEnds(counts);
@@ -69,7 +72,7 @@ export class Outlets {
         else debts.resume(item.announcement);
         if (item.announcement.status === 'ended') this.owedEnds.add(item.announcement);
       }
-      return { sink, queue, debts, failures: 0, takenAtMs: stored.takenAtMs?.[sink.name] ?? 0 };
+      return { sink, queue, debts, line: lines?.get(sink), failures: 0, takenAtMs: stored.takenAtMs?.[sink.name] ?? 0 };
     });
   }
 

@@ -6,6 +6,9 @@ import type { DnsQuery, DnsResult } from './dns.js';
 import type { ProbeOutcome } from './outcomes.js';
 import type { CheckTarget } from './target.js';
 
+/** The result of a probe that has not tested its service. */
+export const noResult: ProbeResult = { outcome: 'pending', status: 0, durationMs: 0, certificate: null };
+
 export interface Probes {
   /** Probes a service once, over a new connection. The promise resolves within `timeoutMs`, and never rejects. */
   probe(request: ProbeRequest): Promise<ProbeResult>;

@@ -55,14 +55,13 @@ export const availabilityFile: StateDeclaration<Histories, (History & { name: st
   ),
   toStored: (histories) => {
     const round = (slots: readonly Slot[]): Slot[] => slots.map((slot) => slot.map(Math.round) as Slot);
-    return [...histories].map(([name, { day, month, year, calendar, served, sinceMs }]) => ({
+    return [...histories].map(([name, history]) => ({
       name,
-      day: round(day),
-      month: round(month),
-      year: round(year),
-      ...(calendar && { calendar: round(calendar) }),
-      ...(served && { served }),
-      ...(sinceMs !== undefined && { sinceMs }),
+      ...history,
+      day: round(history.day),
+      month: round(history.month),
+      year: round(history.year),
+      ...(history.calendar && { calendar: round(history.calendar) }),
     }));
   },
   fromStored: (entries) => {
@@ -70,18 +69,9 @@ export const availabilityFile: StateDeclaration<Histories, (History & { name: st
       [...spanNames.flatMap((span) => entry[span]), ...(entry.calendar ?? [])].every((slot) => slot.length >= 4),
     );
     if (!isComplete) return null;
+    const isPair = ({ length }: readonly number[]): boolean => length === 2;
     return new Map(
-      entries.map(({ name, day, month, year, calendar, served, sinceMs }) => [
-        name,
-        {
-          day,
-          month,
-          year,
-          ...(calendar && { calendar }),
-          ...(served && { served: served.filter(({ length }: readonly number[]) => length === 2) }),
-          ...(sinceMs !== undefined && { sinceMs }),
-        },
-      ]),
+      entries.map(({ name, served, ...rest }) => [name, { ...rest, ...(served && { served: served.filter(isPair) }) }]),
     );
   },
 };

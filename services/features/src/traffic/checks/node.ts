@@ -18,7 +18,7 @@
  */
 import { readOneOf, readPath, setting, type ValidSettingValues } from '@starling/runtime';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import type { ProbeResult } from '../../platform/probes/probes.js';
+import type { ProbeResult, Probes } from '../../platform/probes/probes.js';
 import { policyStatusKind } from '../../core/policy/record.js';
 import { type FeatureContext, FeatureStartError, type Provider, type Reading } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
@@ -62,7 +62,7 @@ import {
 import { entrancesFile } from '../entrances/saved-entrances.js';
 import { noteBlindSpot, unprobedSubject } from '../../core/blind-spots.js';
 import { reportUnwatched } from '../entrances/unwatched-report.js';
-import { type SavedVotes, votesFile } from './saved-votes.js';
+import { votesFile } from './saved-votes.js';
 import { maxSecretsBytes, Secrets } from './secrets.js';
 import { quorumOf } from './slot-merge.js';
 import { trialHandler, trialSettings } from './trial.js';
@@ -144,6 +144,7 @@ export const checksFeature: Provider<typeof settings, OwnNeeds, Offers> = {
     const reachedPorts = isOn ? await context.state(reachedPortsFile) : undefined;
     const source = isOn ? openEntranceSource(context, (port) => context.findExpectedPort(context, port)) : null;
     const authorities = authoritiesOf(context);
+    const probe: Probes['probe'] = (request) => context.probes.probe({ ...request, authorities });
     let successesOf: SuccessesOf | undefined;
     const entrances =
       source === null || saved === undefined || mode === 'off'
@@ -155,7 +156,7 @@ export const checksFeature: Provider<typeof settings, OwnNeeds, Offers> = {
             saved,
             successesOf: (site) => successesOf?.(site),
             memory: source.scope === hostScope && pasts ? new HostMemory(pasts, saved.loaded?.list) : undefined,
-            probe: (request) => context.probes.probe({ ...request, authorities }),
+            probe,
           });
     const confirmer =
       reachedPorts && (source?.scope ?? '') === '' ? new PortConfirmer(context, reachedPorts) : undefined;
@@ -163,7 +164,9 @@ export const checksFeature: Provider<typeof settings, OwnNeeds, Offers> = {
     const checks = new OwnChecks({
       ...context,
       entrances,
-      publicSites: publicSitesOf(context, savedVotes.loaded, authorities),
+      publicSites: requestsPublicSites(context.settings)
+        ? new PublicSites({ ...context, saved: savedVotes.loaded, probe })
+        : undefined,
       probe: proberOf(context, secrets, authorities),
       ownAddresses: () => ownAddresses(context),
       saved: savedVotes,
@@ -237,7 +240,7 @@ export const checksFeature: Provider<typeof settings, OwnNeeds, Offers> = {
         provideSuccesses: (provided) => void (successesOf = provided),
       },
       handlers: {
-        tryCheck: trialHandler(context, (check) => context.probes.probe({ ...check, authorities })),
+        tryCheck: trialHandler(context, probe),
         listChecks: () => {
           const view = currentViewOf(network);
           return {
@@ -270,12 +273,6 @@ export const checksFeature: Provider<typeof settings, OwnNeeds, Offers> = {
     };
   },
 };
-
-/** Returns undefined unless the owner has let this node request the public names of sites. */
-function publicSitesOf(context: Context, saved: SavedVotes | null, authorities?: string): PublicSites | undefined {
-  if (!requestsPublicSites(context.settings)) return undefined;
-  return new PublicSites({ ...context, saved, probe: (request) => context.probes.probe({ ...request, authorities }) });
-}
 
 /** Returns null if this node has no file of secrets. */
 async function watchSecrets(context: Context): Promise<Secrets | null> {

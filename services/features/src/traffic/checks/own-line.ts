@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { isPrivateAddress } from '../../platform/probes/address-guard.js';
 import { isUnreached } from '../../platform/probes/outcomes.js';
-import type { ProbeResult } from '../../platform/probes/probes.js';
+import { noResult, type ProbeResult } from '../../platform/probes/probes.js';
 import { isLossProven, type Side } from '../../records/side.js';
 import type { CheckProberOptions, Prober } from './prober.js';
 import type { Vote } from './record.js';
@@ -43,10 +43,8 @@ export function mayBeOfOwnLine(check: ServiceCheck, vote: Vote, side: Side | nul
 }
 
 /**
- * Runs a probe, and returns no result if the probe has failed behind a cut. The other side would otherwise count the
- * failure when the line returns. While the line is still being tested, the failure stays, so that a real outage is not
- * delayed.
- * @param side the side of this node at the start of the probe
+ * Runs a probe, and returns no result if the probe has failed behind a cut. The other side would otherwise count the failure
+ * when the line returns. While the line is still being tested, the failure stays, so that a real outage is not delayed.
  */
 export async function probeFromSide(
   check: ServiceCheck,
@@ -56,9 +54,6 @@ export async function probeFromSide(
 ): Promise<ProbeResult> {
   const last = prober.results.find((task) => task.check.name === check.name)?.vote;
   const result = await probe(check);
-  const isVoid =
-    isLineTestOver(side, clock.now().wallMs) &&
-    last !== undefined &&
-    mayBeOfOwnLine(check, { ...last, outcome: result.outcome }, side);
-  return isVoid ? { outcome: 'pending', status: 0, durationMs: 0, certificate: null } : result;
+  if (last === undefined || !isLineTestOver(side, clock.now().wallMs)) return result;
+  return mayBeOfOwnLine(check, { ...last, outcome: result.outcome }, side) ? noResult : result;
 }

@@ -4,7 +4,7 @@ import type { Task as ScheduledTask } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { isConclusive, isFailure, isResolverFailure } from '../../platform/probes/outcomes.js';
-import type { ProbeResult } from '../../platform/probes/probes.js';
+import { noResult, type ProbeResult } from '../../platform/probes/probes.js';
 import { Attempts } from '../../core/verdicts/attempts.js';
 import type { OwnDelay, ServiceTimeOf } from '../../core/verdicts/own-delay.js';
 import { goodQuality, hasLevelChanged, type Quality } from '../../core/verdicts/quality.js';
@@ -223,7 +223,7 @@ export class Prober {
     task.timer = undefined;
     task.startedAtMs = start.monotonicMs;
     // If the probe throws, the result becomes `pending` (unknown), so that an old passing result does not remain.
-    let result: ProbeResult = { outcome: 'pending', status: 0, durationMs: 0, certificate: null };
+    let result = noResult;
     let serviceTimeOf: ServiceTimeOf = () => null;
     try {
       [result, serviceTimeOf] = await ownDelay.during(() => probe(task.check), task.attempts.quality.slow !== null);

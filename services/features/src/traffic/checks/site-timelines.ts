@@ -153,7 +153,6 @@ class Site {
   readonly counted: CountedHarm;
   #probedShare: number | null = null;
   #downCount = 0;
-  #isLineDead = false;
   /** The last outage that this node has counted without hearing the other side of a split. */
   #oneSidedOutage: Period = { fromMs: 0, untilMs: 0 };
   /** The duration of the latest passing probes. */
@@ -177,20 +176,16 @@ class Site {
     this.timeline.overrule(good.flatMap((span) => within(span, this.#oneSidedOutage)));
   }
 
-  /** Requests from inside do not show what visitors get while the line is down, so that time is left to the other side. */
-  #applyDeadLine(period: Period): void {
-    if (!this.#isLineDead) this.timeline.correct(period, () => ({ probedShare: null }));
-    this.#isLineDead = true;
-    this.#probedShare = null;
-    this.#downCount = 0;
-  }
-
   /** An outage counts from its first failed probe. A check that each node runs for itself has an equal part for each node. */
   applyVerdict(verdict: CheckVerdict, nowMs: number, side: Side | null): void {
     const { check, places, state, sinceMs } = verdict;
-    if (side !== null && isBeyondLine(verdict, side, nowMs))
-      return this.#applyDeadLine({ fromMs: Math.max(side.lostAtMs, nowMs - lineTestMs), untilMs: nowMs });
-    this.#isLineDead = false;
+    if (side !== null && isBeyondLine(verdict, side, nowMs)) {
+      const period = { fromMs: Math.max(side.lostAtMs, nowMs - lineTestMs), untilMs: nowMs };
+      this.timeline.correct(period, () => ({ probedShare: null }));
+      this.#probedShare = null;
+      this.#downCount = 0;
+      return;
+    }
     if (state === 'down' && (side !== null || places.every(({ isHostAbsent }) => isHostAbsent)))
       this.#oneSidedOutage = { fromMs: sinceMs ?? nowMs, untilMs: nowMs };
     const parts = (check.isOnEachNode ? places.map(localVerdictOf) : [verdict]).filter(
@@ -210,7 +205,7 @@ class Site {
   }
 }
 
-/** Returns true if a side cannot know what visitors get: its line is down, or it is a cluster that cannot test its line. */
+/** Returns true if a side leaves the time to the other side: its line is down, or it is a cluster that cannot test its line. */
 function isBeyondLine({ check, state }: CheckVerdict, side: Side, nowMs: number): boolean {
   const { entrance } = check;
   if (side.line === 'down') return entrance !== undefined || (state === 'unknown' && isOutside(check));

@@ -37,8 +37,7 @@ import {
   votesKind,
 } from './record.js';
 import { withAbsentHosts } from '../entrances/absent-hosts.js';
-import { publicCheckOf } from '../entrances/outside-votes.js';
-import { failsOnlyOutside, placesOfLostSite } from '../entrances/outside-witnesses.js';
+import { failsOnlyOutside, placesOfLostSite, publicCheckOf } from '../entrances/outside-witnesses.js';
 import { isHeard, sideOf } from '../../records/side.js';
 import { hasPassed, mayBeOfOwnLine } from './own-line.js';
 import { extendSteadyVote } from './steady-votes.js';

@@ -12,7 +12,7 @@ import { slotMs } from '../../platform/probes/strip.js';
 import type { Assignment } from '../checks/assignment.js';
 import { assignmentOfEntrances } from './entrance-checks.js';
 import { derived } from '../../records/derived.js';
-import { publicCheckOf } from './outside-votes.js';
+import { publicCheckOf } from './outside-witnesses.js';
 import { isFailure } from '../../platform/probes/outcomes.js';
 import { isLossProven, sideOf } from '../../records/side.js';
 import { checkQualityKind, errorPagesKind, steadyVotesKind, votesKind } from '../checks/record.js';

@@ -1,27 +1,44 @@
 /**
- * Combines the votes on a cluster's site with the votes of the nodes outside that cluster (outside-votes.ts). Any member can
+ * Combines the votes on a cluster's site with the votes of the nodes outside that cluster (public-sites.ts). Any member can
  * claim to be outside, so such a node decides only while the cluster is silent:
  *
  *     the cluster is silent             the site is down, unless a node outside has reached the site since
  *     only the requests outside fail    a warning with both views, which lowers no uptime
  */
+import { createHash } from 'node:crypto';
 import type { FinderView } from '../../core/finder.js';
+import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { type AgreedEntrance, claimantsOf } from '../../records/entrances/agreed.js';
 import { isFailing } from '../../records/entrances/record.js';
 import { isAbsent, isLossProven, sideOf } from '../../records/side.js';
 import { asAbsent, type HostPlace, lastRecordMsOf } from './absent-hosts.js';
+import { checkOfEntrance, variantLimits } from './entrance-checks.js';
 
 /** After a cut or an outage, the probers on both sides have voted again within this time. */
 const recoverySeconds = 75;
+const publicChecks = new WeakMap<AgreedEntrance, ServiceCheck>();
 
-/** The vote of a node outside, with the Unix time of its last published pass. */
-type Witness<Voter> = Voter & { readonly passedAtMs: number };
+/**
+ * Returns the check under whose id the nodes outside publish their votes on an entrance. Releases up to 0.8.0 ignore
+ * that id. Two clusters that serve one name share the check, because a visitor cannot tell these clusters apart.
+ */
+export function publicCheckOf(entrance: AgreedEntrance): ServiceCheck {
+  const name = `${entrance.facts.name} from outside`;
+  const check = publicChecks.get(entrance) ?? {
+    ...checkOfEntrance(entrance.facts, true),
+    name,
+    id: createHash('sha256').update(`entrance ${name}`).digest().readUInt32BE(0),
+    limits: variantLimits,
+  };
+  publicChecks.set(entrance, check);
+  return check;
+}
 
-/** Returns the places that decide about the site of a silent cluster. */
+/** Returns the places that decide about the site of a silent cluster. `passedAtMs` is the last published pass of a witness. */
 export function placesOfLostSite<Voter extends HostPlace>(
   { scope }: AgreedEntrance,
   probers: readonly Voter[],
-  witnesses: readonly Witness<Voter>[],
+  witnesses: readonly (Voter & { readonly passedAtMs: number })[],
   view: FinderView,
 ): readonly Voter[] {
   const lostAtMs = Math.max(...probers.map(({ node }) => (isAbsent(node, view) ? lastRecordMsOf(node, view) : 0)));

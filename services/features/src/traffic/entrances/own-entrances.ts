@@ -19,7 +19,7 @@ import {
   hostScope,
   isFailing,
 } from '../../records/entrances/record.js';
-import type { ProbeRequest, ProbeResult } from '../../platform/probes/probes.js';
+import { noResult, type ProbeRequest, type ProbeResult } from '../../platform/probes/probes.js';
 import { restartsKind } from '../../records/restarts-record.js';
 import type { State } from '../../core/state.js';
 import type { Assignment } from '../checks/assignment.js';
@@ -81,7 +81,6 @@ const listPause = { msPerEntrance: 200, maxMs: 15_000 } as const;
 const doubtMs = 10 * 60_000;
 /** Up to this many entrances, the votes are published each minute, and so show each change of the duration. */
 const maxFewEntrances = 10;
-const noResult: ProbeResult = { outcome: 'pending', status: 0, durationMs: 0, certificate: null };
 
 export class OwnEntrances {
   /** Called when the checks to probe, or the listed ones among them, have changed. */

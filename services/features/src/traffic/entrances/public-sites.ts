@@ -1,13 +1,12 @@
 /**
  * Requests the public names of a cluster's sites from a node outside that cluster, with the owner's consent
  * (`STARLING_PUBLIC_SITES`). These probes pass DNS and the balancer, and go on when the whole cluster has failed. Each
- * result is a further vote on the site's entrance (outside-votes.ts).
+ * result is a further vote on the site's entrance (outside-witnesses.ts).
  *
  * Any user who can edit an Ingress controls these names. So a node requests a limited number of names, connects only to
  * the ports 80 and 443 of public addresses, and follows no redirect. A name counts only after it has worked once from
  * this node.
  */
-import { isDeepStrictEqual } from 'node:util';
 import { groupBy } from '@starling/contract';
 import { noteBlindSpot } from '../../core/blind-spots.js';
 import type { FeatureContext } from '../../core/feature.js';
@@ -16,12 +15,12 @@ import { currentViewOf, type FinderView } from '../../core/finder.js';
 import type { Needs } from '../../core/needs.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { outsideProbersOf } from '../../core/policy/outside-probers.js';
-import type { ProbeRequest, ProbeResult } from '../../platform/probes/probes.js';
+import { noResult, type ProbeRequest, type ProbeResult } from '../../platform/probes/probes.js';
 import { type AgreedEntrance, agreedEntrances } from '../../records/entrances/agreed.js';
 import { publicNameOf } from '../../records/entrances/public-name.js';
 import type { Entrance } from '../../records/entrances/record.js';
 import type { SavedVotes } from '../checks/saved-votes.js';
-import { publicCheckOf } from './outside-votes.js';
+import { publicCheckOf } from './outside-witnesses.js';
 
 export interface PublicSitesOptions extends Needs<'self' | 'network'>, Pick<FeatureContext, 'blindSpots'> {
   readonly probe: (request: ProbeRequest) => Promise<ProbeResult>;
@@ -39,7 +38,6 @@ interface PublicSite {
 }
 
 export const maxPublicSites = 50;
-const noResult: ProbeResult = { outcome: 'pending', status: 0, durationMs: 0, certificate: null };
 
 export class PublicSites {
   readonly #options: PublicSitesOptions;
@@ -77,10 +75,8 @@ export class PublicSites {
     const limit = candidates.length > maxPublicSites ? `a node requests at most ${maxPublicSites}` : null;
     noteBlindSpot(this.#options, 'further public names', limit, 'limit');
     this.#noteSilentNames();
-    const statesOf = (sites: typeof previous): unknown =>
-      new Map([...sites].map(([name, site]) => [name, site.isSilent]));
-    if (isDeepStrictEqual(statesOf(previous), statesOf(this.#sites))) return null;
-    return [...previous].flatMap(([name, { isSilent }]) => (this.#sites.get(name)?.isSilent === isSilent ? [] : name));
+    const changed = [...previous].filter(([name, { isSilent }]) => this.#sites.get(name)?.isSilent !== isSilent);
+    return changed.length === 0 && previous.size === this.#sites.size ? null : changed.map(([name]) => name);
   }
 
   async probe({ name }: ServiceCheck): Promise<ProbeResult> {
