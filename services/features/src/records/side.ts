@@ -20,8 +20,6 @@ export interface Side {
   readonly line: LineState;
   /** True if this node hears no other node, and has not yet seen all other nodes fail. */
   readonly isAlone: boolean;
-  /** False if this node has lost several nodes that may share its local network, which a receiver does not test. */
-  readonly isLossElsewhere: boolean;
   /** True if the certificate of this node has expired, which explains the loss. */
   readonly isExpired: boolean;
   /** The Unix time at which the last of the lost nodes was heard. */
@@ -50,15 +48,14 @@ export const sideOf = derived((view: View): Side | null => {
   if (lost.length === 0 && asOf.cutOffSince === undefined) return null;
   const heard = nodes.filter((node) => isHeard(node, view));
   const [ownPlace, ...otherPlaces] = new Set(heard.map((node) => largestPlaceOf(node, view)));
-  const lostElsewhere = lost.filter((node) => largestPlaceOf(node, view) !== ownPlace);
+  const hasLostOtherPlace = lost.some((node) => largestPlaceOf(node, view) !== ownPlace);
   const isAlone =
     asOf.cutOffSince !== undefined || (heard.length === 1 && lost.some(({ state }) => state !== 'failed'));
-  if (!isAlone && (otherPlaces.length > 0 || lostElsewhere.length === 0)) return null;
+  if (!isAlone && (otherPlaces.length > 0 || !hasLostOtherPlace)) return null;
   const ageSeconds = lost.reduce((least, node) => Math.min(least, node.ageSeconds), Number.POSITIVE_INFINITY);
   return {
     line: lineOf(heard, view),
     isAlone,
-    isLossElsewhere: lost.length === 1 || lostElsewhere.length === lost.length,
     isExpired: ownExpiryOf(view) !== undefined,
     lostAtMs: Date.parse(asOf.time) - 1_000 * ageSeconds,
   };
@@ -75,7 +72,7 @@ function lineOf(heard: readonly NodeStatus[], { asOf, record }: View): LineState
 
 /** Returns true if a node has evidence that the lost nodes have the fault, and not its own network. */
 export function isLossProven(side: Side | null): boolean {
-  return side === null || (side.line === 'works' && (side.isLossElsewhere || !side.isAlone));
+  return side === null || side.line === 'works';
 }
 
 /** A cluster without a name is a place too. All nodes without a cluster and a zone count as one place. */

@@ -12,7 +12,7 @@ it.each([
   (row) => {
     const check = { target: { host: 'db.example.com' }, isOnEachNode: false, machine: null, intervalMs: 30_000 };
     const vote = { outcome: 'connect-timeout', sinceMs: 5_000, strip: '1' };
-    const side = { ...row, isLossElsewhere: true, isExpired: false, lostAtMs: 0 };
+    const side = { ...row, isExpired: false, lostAtMs: 0 };
     expect(mayBeOfOwnLine(check as never, vote as never, side as never)).toBe(row.isDoubted);
   },
 );

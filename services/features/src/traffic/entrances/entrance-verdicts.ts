@@ -14,7 +14,7 @@ import { assignmentOfEntrances } from './entrance-checks.js';
 import { derived } from '../../records/derived.js';
 import { publicCheckOf } from './outside-witnesses.js';
 import { isFailure } from '../../platform/probes/outcomes.js';
-import { isLossProven, sideOf } from '../../records/side.js';
+import { sideOf } from '../../records/side.js';
 import { checkQualityKind, errorPagesKind, steadyVotesKind, votesKind } from '../checks/record.js';
 import { areVotesFresh, type CheckVerdict, verdictsOf } from '../checks/verdicts.js';
 
@@ -58,7 +58,7 @@ export class EntranceVerdicts {
 
   #dropOutdated(view: FinderView, nowMs: number): void {
     const inputs: unknown[] = [Math.floor(nowMs / slotMs), view.asOf.cutOffSince, this.#probers.join()];
-    inputs.push(sideOf(view)?.line, sideOf(view)?.isAlone, isLossProven(sideOf(view)));
+    inputs.push(sideOf(view)?.line, sideOf(view)?.isAlone);
     const records: Entries[] = [];
     for (const id of this.#probers) {
       const { state, name, labels = {} } = nodeById(view.nodes, id) ?? {};
