@@ -194,3 +194,39 @@ it('a silence that was made during a cut mutes a fault that is handed in, also a
   await fleet.run('5m');
   expect(fleet.takeTexts().join()).not.toContain('Began and ended');
 });
+
+it.each([
+  { label: 'namespace=blog', sent: 1 },
+  { label: 'namespace=shop', sent: 0 },
+])('with a silence of $label, a fault of shop/web behind a cut sends $sent messages', async ({ label, sent }) => {
+  const west = shopCluster('west');
+  const fleet = await Fleet.start({ machines: [publicHost('vps'), ...podsOf(west, 2, { isSender: false })], warmUp: '2m' });
+  const isDown = (): boolean => fleet.findings('west-node-1').some(({ severity, owners }) => severity === 'critical' && owners !== undefined);
+  const mend = fleet.network.cutLine('west');
+  await fleet.run('40s');
+  west.replacePods('shop/web', 'wrong image');
+  await fleet.until(isDown);
+  await fleet.run('1m');
+  west.replacePods('shop/web');
+  await fleet.until(() => !isDown());
+  await fleet.api('addSilence', { query: { label, for: '1h' }, from: 'vps' });
+  await fleet.run('1m');
+  mend();
+  await fleet.run('3m');
+  const texts = fleet.takeTexts().filter((text) => text.includes('Began and ended'));
+  expect(texts, fleet.describe()).toEqual(Array(sent).fill(expect.stringContaining('shop/web')));
+});
+
+it.each([
+  { receiver: 'slack:http://chat.example/', state: 'down' },
+  { receiver: 'http://alerts.monitoring/', state: 'unknown' },
+])('the last host of a zone, which reaches $receiver, calls the sites of the others $state', async ({ receiver, state }) => {
+  const machines = [
+    { name: 'ops-1', zone: 'shop', settings: { STARLING_NOTIFY: receiver } },
+    ...['web-1', 'web-2'].map((name) => ({ name, zone: 'shop', services: [nginx] })),
+  ];
+  const fleet = await Fleet.start({ machines, settings: { STARLING_ENTRANCES: 'notify' }, warmUp: '3m' });
+  for (const name of ['web-1', 'web-2']) fleet.machine(name).cutPower();
+  await fleet.run('2m');
+  for (const site of ['web-1:80', 'web-2:80']) expect((await checkOf(fleet, site, 'ops-1')).state).toBe(state);
+});

@@ -16,8 +16,8 @@ export class BehindCut {
   lines: readonly Line[] = [];
   readonly #options: Options;
   readonly #counts = new ToldCounts();
-  readonly #unheard = new UnheardFaults(this.#counts);
-  readonly #handedIn = new HandedInFaults(this.#counts, (findings, view) => this.#options.withSilences(findings, view));
+  readonly #unheard = new UnheardFaults(this.#counts, (findings, view) => this.#options.withSilences(findings, view));
+  readonly #handedIn = new HandedInFaults(this.#counts);
   #faults: readonly UnheardFault[] = [];
 
   constructor(options: Options) {

@@ -3,7 +3,7 @@
  * a node that hears no sender publishes such faults (records/cut-record.ts). A sender treats them as missed faults
  * (missed-faults.ts), and sends "Began and ended".
  */
-import { describePredicate, factsOf, groupBy, incidentIdOf } from '@starling/contract';
+import { describePredicate, factsOf, type Finding, groupBy, incidentIdOf } from '@starling/contract';
 import { completeFinding, type FinderView } from '../../core/finder.js';
 import { type Problem, rootOf } from '../../core/incidents/problem.js';
 import type { FindingResults } from '../../core/needs.js';
@@ -19,6 +19,8 @@ import { keyOf, type ToldCounts } from './told-counts.js';
 
 /** A fault that no sender has announced within this time of the end of the cut is dropped. */
 const keptMs = 3_600_000;
+/** Within this time of the end of a cut, a node has learned the silences that were made on the other side. */
+const learningMs = 10_000;
 
 const hearsNoSender = derived((view: FinderView): boolean => {
   const senders = view.nodes.filter(({ id }) => view.record(notificationsKind, id) !== undefined);
@@ -28,25 +30,34 @@ const hearsNoSender = derived((view: FinderView): boolean => {
 /** Collects the faults that this node publishes. All times are on the monotonic clock. */
 export class UnheardFaults {
   readonly #counts: ToldCounts;
+  readonly #withSilences: FindingResults['withSilences'];
   readonly #examined = new WeakSet<Problem>();
-  #faults: readonly UnheardFault[] = [];
+  #faults: readonly { readonly fault: UnheardFault; readonly finding: Finding }[] = [];
   #unheardAtMs = Number.NEGATIVE_INFINITY;
+  #heardSinceMs: number | undefined;
 
-  constructor(counts: ToldCounts) {
+  constructor(counts: ToldCounts, withSilences: FindingResults['withSilences']) {
     this.#counts = counts;
+    this.#withSilences = withSilences;
   }
 
+  /** Returns the faults to publish. This node applies the silences, because only its own finding has all that they select. */
   update(ended: Iterable<Problem>, view: FinderView, nowMs: number): readonly UnheardFault[] {
-    if (hearsNoSender(view)) this.#unheardAtMs = nowMs;
+    this.#heardSinceMs = hearsNoSender(view) ? undefined : (this.#heardSinceMs ?? nowMs);
+    if (this.#heardSinceMs === undefined) this.#unheardAtMs = nowMs;
     if (nowMs - this.#unheardAtMs > keptMs) return (this.#faults = []);
     for (const problem of ended) {
       if (!this.#examined.has(problem) && this.#isUnheard(problem, view)) {
         const fault = describeFault(problem, this.#counts.deliveredCount(keyOf(problem.finding)));
-        this.#faults = [fault, ...this.#faults.filter((other) => keyOf(other) !== keyOf(fault))];
+        const others = this.#faults.filter((other) => keyOf(other.fault) !== keyOf(fault));
+        this.#faults = [{ fault, finding: problem.worst }, ...others].slice(0, maxUnheardFaults);
       }
       this.#examined.add(problem);
     }
-    return (this.#faults = this.#faults.filter((fault) => isOwed(fault, this.#counts)).slice(0, maxUnheardFaults));
+    this.#faults = this.#faults.filter(
+      ({ fault, finding }) => isOwed(fault, this.#counts) && !this.#withSilences([finding], view)[0]?.silence,
+    );
+    return nowMs - (this.#heardSinceMs ?? nowMs) < learningMs ? [] : this.#faults.map(({ fault }) => fault);
   }
 
   #isUnheard(problem: Problem, view: FinderView): boolean {
@@ -112,12 +123,9 @@ function confirmedReports(reports: readonly Report[], view: FinderView, policy: 
 /** Turns the faults that other nodes have handed in into ended problems, for the notifier of this node. */
 export class HandedInFaults {
   readonly #counts: ToldCounts;
-  readonly #withSilences: FindingResults['withSilences'];
-  /** A fault that was silenced when it arrived has the value null, and stays untold after the end of that silence. */
-  #problems: ReadonlyMap<string, MissedProblem | null> = new Map();
+  #problems: ReadonlyMap<string, MissedProblem> = new Map();
 
-  constructor(counts: ToldCounts, withSilences: FindingResults['withSilences']) {
-    this.#withSilences = withSilences;
+  constructor(counts: ToldCounts) {
     this.#counts = counts;
   }
 
@@ -127,13 +135,10 @@ export class HandedInFaults {
     this.#problems = new Map(
       confirmedReports(owed, view, policy).map((report) => {
         const key = `${keyOf(report[1])} ${report[1].messageCount}`;
-        const known = this.#problems.get(key);
-        if (known !== undefined) return [key, known];
-        const problem = problemOf(report, view, nowMs);
-        return [key, this.#withSilences([problem.finding], view)[0]?.silence === undefined ? problem : null];
+        return [key, this.#problems.get(key) ?? problemOf(report, view, nowMs)];
       }),
     );
-    return [...this.#problems.values()].filter((problem) => problem !== null);
+    return this.#problems.values();
   }
 }
 
