@@ -12,7 +12,7 @@ const seed = Number(process.env['STARLING_TEST_FLEET_SEED'] ?? 1);
 
 it.each([
   { place: 'hosts', start: startSite, period: '15m', acts },
-  { place: 'the entrances of a cluster', start: startCluster, period: '2m', acts: clusterActs },
+  { place: 'a cluster, its public host and a branch', start: startCluster, period: '2m', acts: clusterActs },
 ] as const)(
   'the busiest day of ordinary administration on $place causes no message',
   async ({ start, period, acts: chosenActs }) => {
@@ -24,6 +24,10 @@ it.each([
     await fleet.run('6m', hasMessage);
     expect(fleet.receivers.deliveries, administration.describe()).toEqual([]);
     expect(administration.isDone).toBe(true);
-    expect(fleet.findings().filter(({ isQuiet }) => isQuiet !== true)).toEqual([]);
+    for (const { name } of fleet.machines.filter((machine) => fleet.isAnswering(machine.name)))
+      expect(
+        fleet.findings(name).filter(({ isQuiet }) => isQuiet !== true),
+        name,
+      ).toEqual([]);
   },
 );

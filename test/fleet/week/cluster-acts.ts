@@ -1,27 +1,29 @@
-/** Ordinary work on the entrances of a Kubernetes cluster. None of these acts may cause a message. */
+/** Ordinary work on a Kubernetes cluster, on the public host that watches it, and in a branch. None of these acts may cause a message. */
 import { MadeUpCluster } from '../rig/cluster.js';
-import type { Fleet } from '../rig/fleet.js';
+import { Fleet } from '../rig/fleet.js';
 import { controller } from '../rig/ingress.js';
+import { branch, podsOf, publicHost } from '../rig/places.js';
+import { consent } from '../rig/splits.js';
 import { toMs } from '../rig/time.js';
 import type { Act } from './acts.js';
 
 const slowStart = { startTime: '130s', startupMs: 300_000 } as const;
 
 export async function startCluster(seed: number): Promise<Fleet> {
-  const spec = { seed, settings: { STARLING_ENTRANCES: 'notify' }, warmUp: '3m' } as const;
-  const { fleet } = await MadeUpCluster.start(spec, (cluster) => {
-    cluster.deploy(controller, 1, { calls: [] });
-    for (const name of ['blog', 'wiki', 'shop', 'old']) {
-      cluster.deploy(`${name}/app`, 1, { calls: [] });
-      cluster.ingress.sites.set(`${name}.example`, { service: `${name}/app`, hasTls: name === 'shop' });
-    }
-  });
-  return fleet;
+  const cluster = new MadeUpCluster('west');
+  cluster.deploy(controller, 1, { calls: [] });
+  for (const name of ['blog', 'wiki', 'shop', 'old']) {
+    cluster.deploy(`${name}/app`, 1, { calls: [] });
+    cluster.ingress.sites.set(`${name}.example`, { service: `${name}/app`, hasTls: name === 'shop' });
+  }
+  const machines = [publicHost('vps', consent), ...podsOf(cluster, 3, { isSender: true }), ...branch('office', 1)];
+  return Fleet.start({ seed, machines, warmUp: '3m' });
 }
 
 /** An act runs on no machine in particular. Its machine only keeps more than three acts from running at once. */
 function clusterAct(run: (cluster: MadeUpCluster, fleet: Fleet) => Promise<void>): Act {
-  return { on: ['node-1', 'node-2', 'node-3'], perWeek: 1, run: (_, fleet) => run(MadeUpCluster.under(fleet), fleet) };
+  const on = ['west-node-1', 'west-node-2', 'west-node-3'];
+  return { on, perWeek: 1, run: (_, fleet) => run(MadeUpCluster.under(fleet), fleet) };
 }
 
 export const clusterActs: Readonly<Record<string, Act>> = {
@@ -35,6 +37,23 @@ export const clusterActs: Readonly<Record<string, Act>> = {
       cluster.ingress.sites.delete('preview.example');
     },
   ),
+  'an upgrade replaces the pods of Starling': clusterAct(async ({ machines }, fleet) => {
+    for (const { node } of machines) {
+      node.stop();
+      await fleet.sleep('5s');
+      node.wipe();
+      node.start();
+      await fleet.sleep('5s');
+    }
+  }),
+  'the only public host reboots': {
+    on: ['vps'],
+    perWeek: 1,
+    run: async (machine, fleet) => {
+      machine.reboot('1m');
+      await fleet.sleep('3m');
+    },
+  },
   'an Ingress is removed': clusterAct(async ({ ingress }, fleet) => {
     ingress.sites.delete('old.example');
     await fleet.sleep('10s');
