@@ -405,7 +405,7 @@ metadata:
     app.kubernetes.io/part-of: starling
     app.kubernetes.io/version: 0.9.0
 spec:
-  minReadySeconds: 0
+  minReadySeconds: 5
   revisionHistoryLimit: 5
   # The pod of a dead machine counts as unavailable. This share is at least two pods from three machines on.
   updateStrategy:

@@ -2,7 +2,6 @@
 # Needs the Prometheus Operator. Without it, add --set monitoring.podMonitor.enabled=false,monitoring.networkMonitor.enabled=false,monitoring.rules.enabled=false
 # Also set image.node.digest and image.ui.digest. The resources are for up to 100 nodes; for more, see docs/operate/kubernetes.md.
 node:
-  minReadySeconds: 5
   resources:
     requests: { cpu: 50m, memory: 176Mi }
     # During renewal, a second process of 110 MiB runs for some seconds.

@@ -243,8 +243,8 @@ node:
   critical: true
   # -- Seconds from SIGTERM to SIGKILL; a node publishes its farewell and exits within 5
   terminationGracePeriodSeconds: 30
-  # -- Seconds that a new pod must be ready before the rollout continues
-  minReadySeconds: 0
+  # -- Seconds that a new pod must be ready before the rollout continues. Meanwhile, the pod fetches the uptimes and incidents from the old pods
+  minReadySeconds: 5
   # -- Number of old revisions to keep
   revisionHistoryLimit: 5
   # -- Entries for /etc/hosts of the pods

@@ -200,8 +200,12 @@ it.each([
   { label: 'namespace=shop', sent: 0 },
 ])('with a silence of $label, a fault of shop/web behind a cut sends $sent messages', async ({ label, sent }) => {
   const west = shopCluster('west');
-  const fleet = await Fleet.start({ machines: [publicHost('vps'), ...podsOf(west, 2, { isSender: false })], warmUp: '2m' });
-  const isDown = (): boolean => fleet.findings('west-node-1').some(({ severity, owners }) => severity === 'critical' && owners !== undefined);
+  const fleet = await Fleet.start({
+    machines: [publicHost('vps'), ...podsOf(west, 2, { isSender: false })],
+    warmUp: '2m',
+  });
+  const isDown = (): boolean =>
+    fleet.findings('west-node-1').some(({ severity, owners }) => severity === 'critical' && owners !== undefined);
   const mend = fleet.network.cutLine('west');
   await fleet.run('40s');
   west.replacePods('shop/web', 'wrong image');
@@ -220,13 +224,41 @@ it.each([
 it.each([
   { receiver: 'slack:http://chat.example/', state: 'down' },
   { receiver: 'http://alerts.monitoring/', state: 'unknown' },
-])('the last host of a zone, which reaches $receiver, calls the sites of the others $state', async ({ receiver, state }) => {
-  const machines = [
-    { name: 'ops-1', zone: 'shop', settings: { STARLING_NOTIFY: receiver } },
-    ...['web-1', 'web-2'].map((name) => ({ name, zone: 'shop', services: [nginx] })),
-  ];
-  const fleet = await Fleet.start({ machines, settings: { STARLING_ENTRANCES: 'notify' }, warmUp: '3m' });
-  for (const name of ['web-1', 'web-2']) fleet.machine(name).cutPower();
-  await fleet.run('2m');
-  for (const site of ['web-1:80', 'web-2:80']) expect((await checkOf(fleet, site, 'ops-1')).state).toBe(state);
+])(
+  'the last host of a zone, which reaches $receiver, calls the sites of the others $state',
+  async ({ receiver, state }) => {
+    const machines = [
+      { name: 'ops-1', zone: 'shop', settings: { STARLING_NOTIFY: receiver } },
+      ...['web-1', 'web-2'].map((name) => ({ name, zone: 'shop', services: [nginx] })),
+    ];
+    const fleet = await Fleet.start({ machines, settings: { STARLING_ENTRANCES: 'notify' }, warmUp: '3m' });
+    for (const name of ['web-1', 'web-2']) fleet.machine(name).cutPower();
+    await fleet.run('2m');
+    for (const site of ['web-1:80', 'web-2:80']) expect((await checkOf(fleet, site, 'ops-1')).state).toBe(state);
+  },
+);
+
+it('a host that joins with an upgrade gets the uptime from before, at the pace of the chart', async () => {
+  const west = shopCluster('west');
+  const fleet = await Fleet.start({ machines: [publicHost('vps', consent), ...podsOf(west, 2)], warmUp: '0s' });
+  const host = fleet.machine('vps').node;
+  host.leave();
+  await fleet.run('150s');
+  const unobservedSeconds = async (from: string): Promise<number> => {
+    const { check } = await fleet.api('getCheck', { params: { id: 'shop.test' }, from });
+    return fleet.nowMs / 1_000 - (check.history?.day?.observedSeconds ?? 0);
+  };
+  const before = await unobservedSeconds('west-node-1');
+  host.wipe();
+  for (const { node } of west.machines) {
+    node.stop();
+    await fleet.run('3s');
+    node.wipe();
+    node.start();
+    if (host.process === null) host.start();
+    // `node.minReadySeconds` gives the new pod this time.
+    await fleet.run('5s');
+  }
+  await fleet.run('30s');
+  for (const { name } of fleet.machines) expect((await unobservedSeconds(name)) - before, name).toBeLessThan(15);
 });

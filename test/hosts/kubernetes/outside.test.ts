@@ -53,6 +53,9 @@ describe.runIf(outsideSkipReason === '')(`a host outside the cluster${outsideSki
     await vi.waitUntil(() => isSiteUp().catch(() => false), { ...poll, interval: 500 });
     watchedSinceMs = Date.now();
     await outside.runLines('k8s/wait.sh');
+    // The manual begins with an installation that has run for a while. A site proves itself within a minute, and a first pod
+    // vouches for its uptimes after 142 s.
+    await untilFurtherVisits(150);
   });
   afterAll(async () => {
     process.stdout.write(outside.messages.map(({ at, text }) => `${at}: ${text}\n`).join(''));
@@ -91,8 +94,7 @@ describe.runIf(outsideSkipReason === '')(`a host outside the cluster${outsideSki
 
   it('reports the loss of all power within a minute, with the cluster and its site', async () => {
     await expect.poll(async () => siteIn(await askHost('checks'))?.state, poll).toBe('up');
-    // The installation runs for two minutes, so that the seconds before the host has joined weigh less in the uptime.
-    await untilFurtherVisits(120);
+    await untilFurtherVisits(60);
     expect.soft(await gapsInPod()).not.toContain('public-name-unreached');
     expect.soft(outside.messages).toEqual([]);
     outage.earlierMessages = outside.messages.length;

@@ -25,9 +25,7 @@ function sentencesOf(faults: Record<string, UnheardFault>, counts = new ToldCoun
     nodes: Object.keys(faults).map((id) => ({ id, name: id, labels: {}, state: 'alive' }) as NodeStatus),
     record: (_kind: unknown, id: string) => ({ line: 'untested', faults: [faults[id]] }),
   } as unknown as NetworkSnapshot);
-  return [...new HandedInFaults(counts).problems(view, null, 0)].map(({ finding }) =>
-    describeFinding(finding, 'past'),
-  );
+  return [...new HandedInFaults(counts).problems(view, null, 0)].map(({ finding }) => describeFinding(finding, 'past'));
 }
 
 it('a member cannot hand in a fault of another machine, or a shared fault without a second reporter', () => {

@@ -175,7 +175,11 @@ export const checksFeature: Provider<typeof settings, OwnNeeds, Offers> = {
     const { availability } = checks;
     context.handOver(availabilityFile, {
       current: () => availability.histories,
-      adopt: (copies) => availability.adopt(copies, context.clock.now().wallMs, quorumOf(network)),
+      adopt: (copies) => {
+        // Time that this node has observed, but has not counted yet, must not look like a gap.
+        checks.timelines.countUntil(context.clock.now());
+        availability.adopt(copies, context.clock.now().wallMs, quorumOf(network));
+      },
       isMergedAfterSplit: true,
     });
     await keepTimelines(context, checks.timelines);

@@ -16,6 +16,15 @@ it.each<[string, Seconds, Seconds[], Seconds]>([
     [900, 600],
   ],
   [
+    'a gap of a few seconds, as after a restart, is filled too',
+    [890, 890],
+    [
+      [900, 900],
+      [900, 900],
+    ],
+    [900, 900],
+  ],
+  [
     'a lone witness changes no time that other nodes have observed',
     [900, 900],
     [

@@ -10,8 +10,10 @@
 /** `index` is the slot's start in Unix time, divided by its length. `durationSum` is milliseconds times `upSeconds`. */
 export type Slot = [index: number, observedSeconds: number, upSeconds: number, durationSum: number];
 
-/** Nodes count a slot up to one step apart, so only a larger difference counts. */
+/** Nodes see an outage begin and end up to one step apart, so only a larger difference of downtime counts. */
 const toleranceSeconds = 20;
+/** A shorter gap may be a mere effect of rounding. */
+const minGapSeconds = 2;
 
 /** Returns how many copies overrule a node. A network of two nodes has no second copy. */
 export function quorumOf(network: { nodeCount(): number }): number {
@@ -47,7 +49,7 @@ function withWitnessedTime(own: Slot, others: readonly Slot[], loneSeconds: numb
     const witnesses = shortestFirst.slice(position).sort((a, b) => downSecondsOf(a) - downSecondsOf(b));
     const median = witnesses[(witnesses.length - 1) >> 1] as Slot;
     const addedSeconds = (witnesses.length > 1 ? observedSeconds : Math.min(observedSeconds, loneSeconds)) - slot[1];
-    if (addedSeconds <= toleranceSeconds) return slot;
+    if (addedSeconds < minGapSeconds) return slot;
     const downSeconds = Math.min(addedSeconds, Math.max(0, downSecondsOf(median) - downSecondsOf(slot)));
     const upSeconds = addedSeconds - downSeconds;
     return [slot[0], slot[1] + addedSeconds, slot[2] + upSeconds, slot[3] + upSeconds * meanMsOf(median)];
