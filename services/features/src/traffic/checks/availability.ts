@@ -6,7 +6,7 @@
  * histories of its peers, and so does each side of a split when the split heals (slot-merge.ts). Peers of releases up to
  * 0.7.0 hand on no history, so the probers also publish their totals once an hour, from which a node fills its gaps.
  */
-import type { Now } from '@starling/gossip';
+import { BoundedMap, type Now } from '@starling/gossip';
 import { maxChecks } from '../../core/policy/limits.js';
 import type { FinderView } from '../../core/finder.js';
 import { confirmedEntries } from '../../core/replicated/confirmed-entries.js';
@@ -89,12 +89,13 @@ export interface MonthTotals extends Totals {
 }
 
 export class Availability {
-  readonly histories: Histories;
+  /** The map is in the order of last use, so that the check that was removed first is forgotten first. */
+  readonly histories: Histories = new BoundedMap<string, History>(maxHistories);
   #nextFillMs = 0;
   #hasNewCheck = false;
 
   constructor(saved: Histories | null) {
-    this.histories = saved ?? new Map<string, History>();
+    for (const [name, history] of saved ?? []) this.histories.set(name, history);
   }
 
   count(name: string, { fromMs, untilMs }: Period, { before, after, durationMs }: ShareChange): void {
@@ -224,10 +225,7 @@ export class Availability {
 
   #historyOf(name: string): History {
     const history = this.histories.get(name) ?? { day: [], month: [], year: [] };
-    // Keep the map in the order of last use, so that the check that was removed first is forgotten first.
-    this.histories.delete(name);
     this.histories.set(name, history);
-    if (this.histories.size > maxHistories) this.histories.delete(this.histories.keys().next().value as string);
     return history;
   }
 }

@@ -50,8 +50,8 @@ function blockedSiteFinding(host: NodeId, reports: readonly Report[], view: Find
   const machine = nameOf(host);
   const names = entrances.flatMap(({ name, port }) => (ports.includes(port) ? name : []));
   const isPlural = names.length > 1;
-  const sites = `the ${isPlural ? 'sites' : 'site'} ${abridged(names, maxNamedSites)}`;
-  const reporters = abridged([...new Set(blocked.map(({ reporter }) => nameOf(reporter)))].sort(), maxNamedSites);
+  const sites = `the ${isPlural ? 'sites' : 'site'} ${listOf(names, maxNamedSites)}`;
+  const reporters = listOf([...new Set(blocked.map(({ reporter }) => nameOf(reporter)))].sort(), maxNamedSites);
   const detail = `no connection to ${ports.length > 1 ? 'ports' : 'port'} ${listOf(ports.map(String))}`;
   const remark = `${machine} itself still got answers, so look at the firewall`;
   return {
@@ -86,7 +86,7 @@ export function brokenFromStartFindings({ nodes, record, localTime, isReached, n
     if (broken.length === 0) return [];
     const count = broken.length === 1 ? 'a site that was' : `${broken.length} sites that were`;
     const what = `${count} broken when Starling was installed`;
-    const detail = abridged(broken, maxNamedBrokenSites);
+    const detail = listOf(broken, maxNamedBrokenSites);
     return {
       subject: id,
       cause: 'sites-broken-from-start',
@@ -105,9 +105,4 @@ export function brokenFromStartFindings({ nodes, record, localTime, isReached, n
       ...quietIf({ 'entrances-only-shown': list?.isNotifying !== true }),
     };
   });
-}
-
-function abridged(names: readonly string[], maxCount: number): string {
-  const named = names.slice(0, maxCount);
-  return names.length > maxCount ? `${named.join(', ')} and ${names.length - maxCount} more` : listOf(named);
 }
