@@ -91,6 +91,15 @@ function object<Value>(fields: Fields<Value>): Field<Value> {
   };
 }
 
+/** Writes a value that may be absent as a list of at most one item. */
+function optional<Value, Absent extends '' | null>(item: Field<Value>, absent: Absent): Field<Value | Absent> {
+  return mapped<Value | Absent, readonly Value[]>(
+    list(item, 1),
+    (value) => (value === absent ? [] : [value as Value]),
+    ([value]) => value ?? absent,
+  );
+}
+
 /** A field whose value has another form on the wire, such as a share that is sent in thousandths. */
 function mapped<Value, Wire>(
   wire: Field<Wire>,
@@ -175,6 +184,7 @@ export const field = {
   oneOf,
   list,
   object,
+  optional,
   mapped,
   appended,
   extendedList,

@@ -5,7 +5,7 @@
 import { type CheckInfo, formatCount, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { maxEntranceNameBytes, maxListedEntrances } from './entrances/record.js';
-import { codecOf, type Field, field } from './fields.js';
+import { codecOf, field } from './fields.js';
 import type { FinderView } from './finder-view.js';
 import type { RecordKind } from './record-kind.js';
 import { firstItemsOf } from './shrinking.js';
@@ -44,15 +44,12 @@ export const riseAcceptedAfterMs = 3_600_000;
 const riseStates = ['open', 'ended', 'accepted'] as const;
 
 /** A rise of client errors or redirects. It is no `Alarm`, because releases up to 0.8.0 read an unknown sign as `failed`. */
-export interface Rise {
+export interface Rise extends Omit<Alarm, 'sign' | 'isCritical'> {
   readonly sign: RiseSign;
   readonly state: (typeof riseStates)[number];
-  /** Unix times by the node's clock: the start of the usual answers, and the ends of the first and the last bad step. */
+  /** Unix times by the node's clock: the start of the usual answers, and the end of the last bad step. */
   readonly calmSinceMs: number;
-  readonly sinceMs: number;
   readonly untilMs: number;
-  readonly requests: number;
-  readonly bad: number;
 }
 
 /** What one counter of a router says. A counter stands for a site, for a backend, or for several sites that share a log. */
@@ -129,6 +126,7 @@ const riseField = field.object<Rise>({
   requests: field.integer(),
   bad: field.integer(),
 });
+const riseSharesField = field.object<RiseShares>({ rejected: shareField, redirected: shareField });
 const counterField = field.object<Omit<CountedRequests, AddedField>>({
   name: nameField,
   sites: field.list(nameField, maxListedEntrances),
@@ -142,17 +140,8 @@ const counterField = field.object<Omit<CountedRequests, AddedField>>({
   meanMs: field.integer(86_400_000),
   slowAfterMs: field.integer(86_400_000),
   usual: field.object<Record<Sign, number>>({ failed: shareField, left: shareField, slow: shareField }),
-  alarm: optional(alarmField, null),
+  alarm: field.optional(alarmField, null),
 });
-
-/** Writes a value that may be absent as a list of at most one item. */
-function optional<Value, Absent>(item: Field<Value>, absent: Absent): Field<Value | Absent> {
-  return field.mapped<Value | Absent, readonly Value[]>(
-    field.list(item, 1),
-    (value) => (value === absent ? [] : [value as Value]),
-    ([value]) => value ?? absent,
-  );
-}
 
 const countersField = field.extendedList<CountedRequests, AddedField>(
   counterField,
@@ -161,11 +150,8 @@ const countersField = field.extendedList<CountedRequests, AddedField>(
     servedSinceMs: [field.time, 0],
     servedUntilMs: [field.time, 0],
     harmUntilMs: [field.time, 0],
-    rise: [optional(riseField, '' as const), ''],
-    usualOfRises: [
-      optional(field.object<RiseShares>({ rejected: shareField, redirected: shareField }), '' as const),
-      '',
-    ],
+    rise: [field.optional(riseField, ''), ''],
+    usualOfRises: [field.optional(riseSharesField, ''), ''],
     isOfRouter: [field.boolean, false],
   },
   ['rise', 'usualOfRises', 'isOfRouter'],

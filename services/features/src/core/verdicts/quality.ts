@@ -27,14 +27,6 @@ export function hasLevelChanged(before: Quality, after: Quality): boolean {
   );
 }
 
-export function optionalField<Value>(item: Field<Value>): Field<Value | null> {
-  return field.mapped<Value | null, readonly Value[]>(
-    field.list(item, 1),
-    (value) => (value === null ? [] : [value]),
-    (values) => values[0] ?? null,
-  );
-}
-
 const duration = field.integer(2 ** 21 - 1);
 const seconds = field.mapped<number, number>(
   field.integer(2 ** 35 - 1),
@@ -49,6 +41,6 @@ const percent = field.mapped<number, number>(
 
 export const qualityField: Field<Quality> = field.object<Quality>({
   usualMs: duration,
-  slow: optionalField(field.object({ isConfirmed: field.boolean, sinceMs: seconds, typicalMs: duration })),
-  unreliable: optionalField(field.object({ isConfirmed: field.boolean, sinceMs: seconds, share: percent })),
+  slow: field.optional(field.object({ isConfirmed: field.boolean, sinceMs: seconds, typicalMs: duration }), null),
+  unreliable: field.optional(field.object({ isConfirmed: field.boolean, sinceMs: seconds, share: percent }), null),
 });

@@ -4,13 +4,7 @@ import { subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
 import type { RecordKind } from '../../records/record-kind.js';
 import { codecOf, field } from '../../records/fields.js';
-import {
-  type Degradation,
-  goodQuality,
-  optionalField,
-  type Quality,
-  qualityField,
-} from '../../core/verdicts/quality.js';
+import { type Degradation, goodQuality, type Quality, qualityField } from '../../core/verdicts/quality.js';
 import { reportDegradation } from '../../core/verdicts/verdict.js';
 
 export interface ResolverHealth {
@@ -31,7 +25,7 @@ export const resolverHealthKind: RecordKind<ResolverHealth> = {
   ...codecOf(
     field.object<ResolverHealth>({
       quality: qualityField,
-      publicFailure: optionalField(field.object({ isConfirmed: field.boolean, sinceMs: field.time })),
+      publicFailure: field.optional(field.object({ isConfirmed: field.boolean, sinceMs: field.time }), null),
     }),
   ),
 };

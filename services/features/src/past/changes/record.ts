@@ -119,14 +119,7 @@ const journalField = field.object<JournalRecord>({
       endMs: [field.integer(maxTimeMs), 0],
       former: [field.text(maxFormerBytes), ''],
       units: [unitsField, []],
-      transition: [
-        field.mapped(
-          field.list(transitionField, 1),
-          (transition: Transition | '') => (transition === '' ? [] : [transition]),
-          ([transition]) => transition ?? '',
-        ),
-        '',
-      ],
+      transition: [field.optional(transitionField, ''), ''],
     },
     ['units', 'transition'],
   ),

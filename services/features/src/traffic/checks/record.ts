@@ -9,7 +9,7 @@ import { maxListedEntrances } from '../../records/entrances/record.js';
 import { isFailure, outcomeCodes, type ProbeOutcome } from '../../platform/probes/outcomes.js';
 import type { ProbeResult } from '../../platform/probes/probes.js';
 import { codecOf, field } from '../../records/fields.js';
-import { optionalField, type Quality, qualityField } from '../../core/verdicts/quality.js';
+import { type Quality, qualityField } from '../../core/verdicts/quality.js';
 import { stripSlots } from '../../platform/probes/strip.js';
 import { firstItems, isEmptyList } from '../../records/shrinking.js';
 
@@ -210,7 +210,7 @@ const outcomeField = field.mapped<ProbeOutcome, number>(
 const checkQualityField = field.object<CheckQuality>({
   check: field.integer(maxCheckId),
   quality: qualityField,
-  failure: optionalField(field.object({ outcome: outcomeField, status: field.integer(999) })),
+  failure: field.optional(field.object({ outcome: outcomeField, status: field.integer(999) }), null),
 });
 
 export const checkQualityKind: RecordKind<readonly CheckQuality[]> = {
