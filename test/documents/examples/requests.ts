@@ -8,17 +8,11 @@ import {
 } from '../../../services/features/src/records/request-counts.js';
 import { requestFindings } from '../../../services/features/src/traffic/requests/findings.js';
 import { withoutQuietReason } from '../../../services/features/src/core/quiet.js';
-import { rejectionFindings } from '../../../services/features/src/traffic/requests/rejection-findings.js';
 import { type Names, nowMs, published, sinceMs } from './scene.js';
 import { findIn } from './services.js';
 
 export function findingsOfRequests(names: Names): Finding[] {
-  const find = (
-    sign: Sign,
-    bad: number,
-    fields: Partial<CountedRequests> = {},
-    finder = requestFindings,
-  ): Finding[] => {
+  const find = (sign: Sign, bad: number, fields: Partial<CountedRequests> = {}): Finding[] => {
     const counter = {
       ...(requestCountsKind.examples[1]?.counters[0] as CountedRequests),
       name: names.site,
@@ -26,17 +20,12 @@ export function findingsOfRequests(names: Names): Finding[] {
       alarm: { sign, isCritical: false, sinceMs, requests: 455, bad },
       ...fields,
     };
-    return findIn(names, finder, published(requestCountsKind, { atMs: nowMs, counters: [counter] }));
+    return findIn(names, requestFindings, published(requestCountsKind, { atMs: nowMs, counters: [counter] }));
   };
   const findRise = (sign: RiseSign): Finding[] => {
     const times = { calmSinceMs: 0, sinceMs, untilMs: nowMs };
     const rise = { sign, state: 'open', ...times, requests: 455, bad: 112 } as const;
-    const findings = find(
-      'failed',
-      0,
-      { alarm: null, rise, usualOfRises: { rejected: 0.012, redirected: 0.012 } },
-      rejectionFindings,
-    );
+    const findings = find('failed', 0, { alarm: null, rise, usualOfRises: { rejected: 0.012, redirected: 0.012 } });
     return findings.map((finding) => withoutQuietReason(finding, 'no-change-before'));
   };
   return [

@@ -1,7 +1,7 @@
 /** Decides what has become of a finding about the real requests of a site. Only good counts resolve such a finding. */
 import { factsOf, type Finding, type NodeStatus, startMsOf } from '@starling/contract';
 import type { FinderView } from '../../records/finder-view.js';
-import { type CountedRequests, placedCounters, requestCountsKind } from '../../records/request-counts.js';
+import { type CountedRequests, placedCounters } from '../../records/request-counts.js';
 import type { WithdrawalReason } from '../rules/withdrawals.js';
 
 interface Withdrawn {
@@ -24,44 +24,35 @@ export function verdictOnRequests(
   vanished: Finding,
   view: FinderView,
 ): { readonly state: 'unknown' } | Withdrawn | Resolved | undefined {
-  const { nodes, record } = view;
+  const { nodes } = view;
   const { counted } = factsOf(vanished);
   if (counted === undefined) return undefined;
+  const counters = placedCounters(view).filter(({ name }) => name === counted);
   const statesAt = ({ id, state }: NodeStatus): CountedRequests['state'][] =>
-    (state === 'alive' ? (record(requestCountsKind, id)?.counters ?? []) : []).flatMap((counter) =>
-      counter.name === counted ? counter.state : [],
-    );
+    counters.flatMap((counter) => (state === 'alive' && counter.node === id ? counter.state : []));
   const routers = nodes.filter(({ id }) => vanished.subject.nodes.includes(id));
   const mayReturn = routers.some((node) => node.state !== 'alive' || node.stateSinceSeconds < startSeconds);
   const unproven = mayReturn ? ({ state: 'unknown' } as const) : withdrawn('unmeasured');
-  if (vanished.cause === 'requests-rejected') return endOfRise(counted, vanished, view) ?? unproven;
+  const isRise = vanished.cause === 'requests-rejected';
+  // The harm has ended with the first good counts, and not when further counts had proven the recovery.
+  const endsMs = counters.flatMap(({ node, rise, harmUntilMs }) => {
+    const untilMs = isRise ? rise?.untilMs : harmUntilMs;
+    return untilMs === undefined ? [] : view.localTime(node, untilMs);
+  });
+  const goodSinceMs = Math.max(...endsMs);
+  const resolved: Resolved = {
+    state: 'ended',
+    outcome: 'resolved',
+    ...(goodSinceMs > startMsOf(vanished) && { goodSinceMs }),
+  };
+  // The state of a counter says nothing about redirects, so only the counter that saw a rise can end that rise.
+  if (isRise && goodSinceMs < startMsOf(vanished)) return unproven;
+  if (isRise) return counters.some(({ rise }) => rise?.state === 'accepted') ? withdrawn('became-usual') : resolved;
   if (routers.some((node) => statesAt(node).includes('accepted'))) return withdrawn('became-usual');
   const isCounting = (node: NodeStatus): boolean =>
     statesAt(node).some((state) => state !== 'missing' && state !== 'learning');
   // The router's pod may have moved to another machine.
-  if (routers.every(isCounting) || nodes.some((node) => statesAt(node).includes('usual')))
-    return resolved(counted, vanished, view);
-  return unproven;
-}
-
-/** A router on another machine learns the present share as usual, so only the counter that saw a rise can end that rise. */
-function endOfRise(counted: string, vanished: Finding, view: FinderView): Withdrawn | Resolved | undefined {
-  const ends = placedCounters(view).flatMap(({ name, node, rise }) =>
-    name === counted && rise !== undefined ? { state: rise.state, atMs: view.localTime(node, rise.untilMs) } : [],
-  );
-  const goodSinceMs = Math.max(...ends.map(({ atMs }) => atMs));
-  if (goodSinceMs < startMsOf(vanished)) return undefined;
-  if (ends.some(({ state }) => state === 'accepted')) return withdrawn('became-usual');
-  return { state: 'ended', outcome: 'resolved', goodSinceMs };
-}
-
-/** The harm has ended with the first good counts, and not when further counts had proven the recovery. */
-function resolved(counted: string, vanished: Finding, view: FinderView): Resolved {
-  const endsMs = placedCounters(view).flatMap(({ name, node, harmUntilMs }) =>
-    name === counted && harmUntilMs !== undefined ? view.localTime(node, harmUntilMs) : [],
-  );
-  const goodSinceMs = Math.max(...endsMs);
-  return { state: 'ended', outcome: 'resolved', ...(goodSinceMs > startMsOf(vanished) && { goodSinceMs }) };
+  return routers.every(isCounting) || nodes.some((node) => statesAt(node).includes('usual')) ? resolved : unproven;
 }
 
 function withdrawn(withdrawal: WithdrawalReason): Withdrawn {

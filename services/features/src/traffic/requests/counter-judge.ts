@@ -13,7 +13,7 @@ import {
   withoutRun,
   withStep,
 } from './evidence.js';
-import { type RejectionMemory, RejectionWatch } from './rejection-watch.js';
+import { endShownMs, type RejectionMemory, RejectionWatch } from './rejection-watch.js';
 import { SteadyRate } from './steady-rate.js';
 import { SuccessWatch } from './successes.js';
 
@@ -67,14 +67,14 @@ const missingAfterMs = 4 * stepMs;
 /** For this time after a failed probe, one step with nothing but good answers may end an outage. */
 const recoveryMs = 4 * stepMs;
 const outageShare = 0.5;
-/** Other nodes learn how an alarm has ended only while its counter is published. */
-const endShownMs = 30 * 60_000;
 /** The usual rate follows the time of day within an hour, but a sudden loss of visitors only within a day. */
 const rateWeights = { usual: stepMs / 3_600_000, afterLoss: stepMs / 86_400_000 } as const;
 
 export class CounterJudge {
   /** The totals since the start of the node. */
   readonly totals: Counts = noCounts();
+  /** The sum of the steps that have arrived last. */
+  latest: CountedStep | undefined;
   readonly successes = new SuccessWatch();
   readonly rejections: RejectionWatch;
   readonly #evidence: Record<Sign, EvidenceState>;
@@ -91,7 +91,6 @@ export class CounterJudge {
   /** The first steps give a plain mean of the good answers, unless an earlier run of the node has left a rate. */
   #rateCount: number;
   #steps: readonly CountedStep[] = [];
-  #latest: CountedStep | undefined;
   #probeFailedAtMs = Number.NEGATIVE_INFINITY;
   #end = { atMs: Number.NEGATIVE_INFINITY, isAccepted: false, harmUntilMs: 0 };
 
@@ -137,11 +136,6 @@ export class CounterJudge {
     return this.#countedAtMs;
   }
 
-  /** The sum of the steps that have arrived last. */
-  get latest(): CountedStep | undefined {
-    return this.#latest;
-  }
-
   get #window(): readonly CountedStep[] {
     return this.#steps.slice(-windowSteps);
   }
@@ -175,7 +169,7 @@ export class CounterJudge {
     });
     const steps = [...lateSteps, step];
     for (const each of steps) this.#applyStep(each);
-    this.#latest = { counts: sumOfSteps(steps), seconds: secondsOf(steps) };
+    this.latest = { counts: sumOfSteps(steps), seconds: secondsOf(steps) };
   }
 
   #applyStep(step: JudgedStep): void {

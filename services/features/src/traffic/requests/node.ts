@@ -10,7 +10,7 @@
  *     18 % of the requests to shop.example fail (83 of 455; usually 0.2 %)
  *
  * A rise of client errors or redirects is a finding too, but sends a message only if it begins with a change on the site's
- * path (rejection-watch.ts, rejection-findings.ts).
+ * path (rejection-watch.ts).
  *
  * Only counts and declared names leave the machine, because paths hold secrets, and strangers choose paths and host names.
  */
@@ -49,7 +49,6 @@ import { type NamedSource, readNamedSources } from './named-sources.js';
 import { maxCounters, OwnCounters } from './own-counters.js';
 import { PodRouters } from './pod-routers.js';
 import { withServedVisitors } from './refused-probes.js';
-import { rejectionFindings, withRejections } from './rejection-findings.js';
 import type { Router, RouterFinder } from './router.js';
 import { RouterReaders } from './router-readers.js';
 import { requestsFile, type SavedCounter } from './saved-counters.js';
@@ -105,8 +104,8 @@ export const requestsFeature: Feature<typeof settings, OwnNeeds> = {
   settings,
   async start(context) {
     const hooks: RunningFeature = {
-      findings: derived((view) => [...requestFindings(view), ...rejectionFindings(view)]),
-      graph: (view) => withRejections(requestGraph(view), view),
+      findings: derived(requestFindings),
+      graph: requestGraph,
       review: withServedVisitors,
       reviewStage: 'filter',
     };

@@ -1,6 +1,6 @@
 /**
  * Notices when a counter's share of client errors (4xx) or of redirects (3xx) rises. Scanners and dead links cause such a rise
- * on every site, so a rise sends a message only if it begins with a change (rejection-findings.ts). A release may also redirect
+ * on every site, so a rise sends a message only if it begins with a change (findings.ts). A release may also redirect
  * on purpose, so a share that has lasted for an hour becomes the usual share.
  */
 import {
@@ -32,8 +32,8 @@ const floor = 0.02;
 const learningRequests = 100;
 /** The restart of a release may fail a probe for this many steps, and must not hide when the rise began. */
 const restartSteps = 3;
-/** Other nodes learn how a rise has ended only while the rise is published. */
-const endShownMs = 30 * 60_000;
+/** Other nodes learn how an alarm or a rise has ended only while its counter is published. */
+export const endShownMs = 30 * 60_000;
 
 export class RejectionWatch {
   readonly #evidence: Record<RiseSign, EvidenceState>;
