@@ -9,27 +9,16 @@ const maxSteps = 120;
 /** Matches a time such as `04/Jan/2027:08:00:00` or `2027-01-04T08:00:00`. The zone of one log cancels out. */
 const logTime = /(\d\d)\/(\w{3})\/(\d{4}):(\d\d:\d\d:\d\d)|\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d/;
 
-export class LateLines {
-  readonly #lines: { readonly text: string; readonly atMs: number }[] = [];
-
-  /** Takes the whole lines of a text, and returns the length of these lines. */
-  write(text: string): number {
-    const length = text.lastIndexOf('\n') + 1;
-    for (const [line] of text.slice(0, length).matchAll(/[^\n]*\n/g))
-      this.#lines.push({ text: line, atMs: timeOf(line) });
-    return length;
+/** Returns the text of each step, oldest first. The last step ends with the newest line, and has the lines without a time. */
+export function splitIntoSteps(log: string, stepCount: number): string[] {
+  const lines = Array.from(log.matchAll(/[^\n]*\n/g), ([text]) => ({ text, atMs: timeOf(text) }));
+  const texts = Array.from({ length: Math.min(stepCount, maxSteps) }, () => '');
+  const newestMs = lines.reduce((latestMs, { atMs }) => (atMs > latestMs ? atMs : latestMs), 0);
+  for (const { text, atMs } of lines) {
+    const age = Math.floor((newestMs - atMs) / stepMs) || 0;
+    texts[Math.max(0, texts.length - 1 - age)] += text;
   }
-
-  /** Returns the text of each step, oldest first. The last step ends with the newest line, and has the lines without a time. */
-  split(stepCount: number): string[] {
-    const texts = Array.from({ length: Math.min(stepCount, maxSteps) }, () => '');
-    const newestMs = this.#lines.reduce((latestMs, { atMs }) => (atMs > latestMs ? atMs : latestMs), 0);
-    for (const { text, atMs } of this.#lines) {
-      const age = Math.floor((newestMs - atMs) / stepMs) || 0;
-      texts[Math.max(0, texts.length - 1 - age)] += text;
-    }
-    return texts;
-  }
+  return texts;
 }
 
 function timeOf(line: string): number {

@@ -8,7 +8,7 @@ import { reasonOf } from '../../platform/machine/errors.js';
 import type { OpenFile } from '../../platform/machine/host.js';
 import type { Machine } from '../../platform/machine/machine.js';
 import type { Counter, CounterLabel, CountGap, CountSource, SourceReading } from './counts.js';
-import { LateLines } from './late-lines.js';
+import { splitIntoSteps } from './late-lines.js';
 import { LogCounter } from './log-counter.js';
 import type { SiteNames } from './site-names.js';
 
@@ -23,7 +23,7 @@ export interface DeclaredLog {
   readonly hasRateLimit?: boolean;
 }
 
-type LineWriter = Pick<LogCounter, 'write'>;
+type LineWriter = (lines: string) => unknown;
 
 const fileTimeoutMs = 20_000;
 /** The logs of a router are read up to this size in each step, which is about 9,000 lines a second. */
@@ -133,11 +133,13 @@ class LogFollower {
     this.lastBytes = 0;
     try {
       const stepCount = this.log.isBuffered === true ? this.#emptySteps + 1 : 1;
-      const late = stepCount > 1 ? new LateLines() : undefined;
-      const isCut = await this.#readNewLines(maxBytes, late ?? this.#counter);
+      let lateLines = '';
+      const isCut = await this.#readNewLines(maxBytes, (lines) =>
+        stepCount > 1 ? (lateLines += lines) : this.#counter.write(lines),
+      );
       if (!isFirst) this.#noteGrowth(this.lastBytes > 0);
       const isWaiting = this.log.isBuffered === true && this.lastBytes === 0;
-      const counters = isWaiting ? [] : this.#take(late?.split(stepCount) ?? ['']);
+      const counters = isWaiting ? [] : this.#take(splitIntoSteps(lateLines, stepCount));
       if (this.#counter.hasUnknownFormat)
         return { counters: [], gap: { reason: 'log-format', text: `${name} has an unknown format`, isFault: true } };
       return { counters: isFirst ? [] : counters, gap: isCut ? flood : undefined };
@@ -168,7 +170,7 @@ class LogFollower {
   }
 
   /** Returns true if lines were skipped. No link is followed, because the server's user may own the folder of the log. */
-  async #readNewLines(maxBytes: number, lines: LineWriter): Promise<boolean> {
+  async #readNewLines(maxBytes: number, write: LineWriter): Promise<boolean> {
     const { host, root } = this.#machine;
     const known = this.#position;
     // Most logs of a server with many sites have no new line, and opening a file costs five calls.
@@ -185,7 +187,7 @@ class LogFollower {
       this.#position = { inode, offset: size };
       this.lastBytes = size - start;
       if (start === size) return false;
-      const restLength = await this.#count(piecesOf(file, start, size), start > unread, lines);
+      const restLength = await this.#count(piecesOf(file, start, size), start > unread, write);
       this.#position = { inode, offset: size - restLength };
       return start > unread;
     } finally {
@@ -194,16 +196,17 @@ class LogFollower {
   }
 
   /** Returns the length of the last line if that line is incomplete. */
-  async #count(pieces: AsyncIterable<Uint8Array>, beginsInsideLine: boolean, lines: LineWriter): Promise<number> {
+  async #count(pieces: AsyncIterable<Uint8Array>, beginsInsideLine: boolean, write: LineWriter): Promise<number> {
     let rest = '';
     let isSkipping = beginsInsideLine;
     for await (const bytes of pieces) {
       const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
       // Joining the whole piece to the rest of the previous piece would copy it.
       const firstLength = text.indexOf('\n') + 1;
-      if (firstLength > 0 && !isSkipping) lines.write(rest + text.slice(0, firstLength));
-      if (firstLength === 0) rest += text;
-      else rest = text.slice(firstLength + lines.write(text.slice(firstLength)));
+      const wholeLength = text.lastIndexOf('\n') + 1;
+      if (firstLength > 0 && !isSkipping) write(rest + text.slice(0, firstLength));
+      write(text.slice(firstLength, wholeLength));
+      rest = firstLength === 0 ? rest + text : text.slice(wholeLength);
       isSkipping = (isSkipping && firstLength === 0) || rest.length > maxLineLength;
       if (isSkipping) rest = '';
     }

@@ -47,11 +47,6 @@ function httpOutcome(status: string | undefined): Outcome | null {
   return status.startsWith('5') ? 'failed' : 'rejected';
 }
 
-/** Leaves out server errors, since a router may answer 503 to every stranger. The backends count the failures of the sites. */
-function outcomeAtEntry(status: string | undefined): Outcome | null {
-  return status?.startsWith('5') === true ? null : httpOutcome(status);
-}
-
 /**
  * The statuses 4, 13, 14 and 15 are a timeout, an internal error, an unavailable server and lost data. Traefik writes 2
  * (unknown) whenever the status comes in a trailer, so 2 is neither a good answer nor a failure.
@@ -107,6 +102,17 @@ export function withWholeClusterName(line: string): string {
   return `envoy_cluster_${series}.${restOfRoute}/rule/${rule.replaceAll('_', '/')}${line.slice(matched.length)}`;
 }
 
+/** Leaves out server errors, since a router may answer 503 to every stranger. The backends count the failures of the sites. */
+function routerTotals(prefix: string, metric: string, statusLabel: string): MetricFormat {
+  return {
+    prefix,
+    roles: { [metric]: 'answers' },
+    unitMs: 1_000,
+    outcomeOf: ({ [statusLabel]: status }) => (status?.startsWith('5') === true ? null : httpOutcome(status)),
+    targetOf: () => ({ isOfRouter: true }),
+  };
+}
+
 export const metricFormats: readonly MetricFormat[] = [
   {
     prefix: 'traefik_',
@@ -128,14 +134,8 @@ export const metricFormats: readonly MetricFormat[] = [
     targetOf: ({ namespace = '', service = '' }) =>
       ['', '-'].includes(service) ? null : { backend: `${namespace}/${service}` },
   },
-  {
-    prefix: 'nginx_ingress_controller_',
-    roles: { requests: 'answers' },
-    unitMs: 1_000,
-    // A request that matches no path of an Ingress has no Service, and gets the 404 of the default backend.
-    outcomeOf: ({ status }) => outcomeAtEntry(status),
-    targetOf: () => ({ isOfRouter: true }),
-  },
+  // A request that matches no path of an Ingress has no Service, and gets the 404 of the default backend.
+  routerTotals('nginx_ingress_controller_', 'requests', 'status'),
   {
     prefix: 'envoy_',
     roles: {
@@ -173,11 +173,5 @@ export const metricFormats: readonly MetricFormat[] = [
     outcomeOf: ({ code }) => httpOutcome(code),
     targetOf: ({ proxy }) => (proxy === undefined ? null : { backend: proxy }),
   },
-  {
-    prefix: 'haproxy_frontend_',
-    roles: { http_responses_total: 'answers' },
-    unitMs: 1_000,
-    outcomeOf: ({ code }) => outcomeAtEntry(code),
-    targetOf: () => ({ isOfRouter: true }),
-  },
+  routerTotals('haproxy_', 'frontend_http_responses_total', 'code'),
 ];

@@ -1,4 +1,5 @@
 /** Starling's probes pass the router, so a router's metrics must have a counter for each site whose probe gets a page. */
+import { listOf } from '@starling/contract';
 import { maxListedCounters, type PlacedCounter } from '../../records/request-counts.js';
 import type { Attribution, KnownSites } from './attribution.js';
 import type { RouterReading } from './router-readers.js';
@@ -26,16 +27,14 @@ export class UncountedSites {
     const probed = hasPods && own.length >= maxListedCounters ? [] : routers.flatMap((one) => sites.pagesAt(one));
     const uncounted = probed.filter((site) => !counted.has(site));
     this.#stepsBySite = new Map(uncounted.map((site) => [site, (this.#stepsBySite.get(site) ?? 0) + 1]));
-    const [first, ...rest] = [...this.#stepsBySite].flatMap(([site, steps]) => (steps >= minSteps ? site : [])).sort();
-    if (first === undefined) return null;
-    return `no metric counts ${first}${rest.length > 0 ? ` and ${rest.length} more` : ''}`;
+    const lasting = [...this.#stepsBySite].flatMap(([site, steps]) => (steps >= minSteps ? site : [])).sort();
+    return lasting.length === 0 ? null : `no metric counts ${listOf(lasting, 1)}`;
   }
 }
 
 /** A counter with a closed site opens no alarm. Returns the gap of its other sites in words, or null if there are none. */
 export function describeSitesBesideClosed(counters: readonly Attribution[], known: KnownSites): string | null {
   const shared = counters.flatMap(({ sites }) => (sites.some((site) => known.isClosed(site)) ? sites : []));
-  const [first, ...rest] = [...new Set(shared)].filter((site) => !known.isClosed(site)).sort();
-  if (first === undefined) return null;
-  return `a closed site shares the counter of ${first}${rest.length > 0 ? ` and ${rest.length} more` : ''}`;
+  const open = [...new Set(shared)].filter((site) => !known.isClosed(site)).sort();
+  return open.length === 0 ? null : `a closed site shares the counter of ${listOf(open, 1)}`;
 }
