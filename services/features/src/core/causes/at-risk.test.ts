@@ -1,6 +1,6 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { closed, database, down, failing, group, learned } from './cases.fixture.js';
+import { balanced, closed, database, down, failing, group, learned } from './cases.fixture.js';
 import { findingAbout, graphOf } from './graph.fixture.js';
 
 const sites = graphOf({ 'check//shop': [database], 'check//blog': [database], 'port/app/80': [database] });
@@ -22,6 +22,14 @@ it('a check that is only suspected to fail is at risk, unless its failure began 
   const suspected = (minute: number) => findingAbout('check//blog', 'check-down', minute, { suspicion: 'early' });
   expect(riskOfFirst([closed(database), suspected(0)])).toEqual(['blog', 'shop']);
   expect(riskOfFirst([closed(database), suspected(-10)])).toEqual(['shop']);
+});
+
+it('a server that was stopped on request may have a successor, until its client is seen to fail', () => {
+  const crash = closed('port/b/80');
+  const stop = closed('port/a/80', -0.3, { suspicion: 'planned', evidence: { ended: 'on-request' } });
+  expect(riskOfFirst([crash, closed('port/a/80', -0.3)], 0.2, balanced())).toEqual(['shop']);
+  expect(riskOfFirst([crash, stop], 0.2, balanced())).toBeUndefined();
+  expect(riskOfFirst([crash, stop], 0.2, balanced(failing(0)))).toEqual(['shop']);
 });
 
 it('an old fault puts nothing at risk when another fault begins', () => {

@@ -5,7 +5,7 @@
 import { type Exception, type ExceptionSwitch, holds } from '../exceptions.js';
 import type { Blames } from './blame.js';
 import { doubtOf, doubts, letsRequestsThrough, type Link } from './evidence.js';
-import { type Fault, type GroupingContext, isFullDisk, isSuspicion } from './fault.js';
+import { type Fault, type GroupingContext, isFullDisk, isStoppedOnRequest, isSuspicion } from './fault.js';
 import type { Graph } from './graph.js';
 import { spreadFaults } from './spread.js';
 import { anyDiskOf, parseSubject, type SubjectId } from './subject.js';
@@ -44,8 +44,10 @@ export function checksAtRisk(
   if (names.size === 0) return names;
   const failed = new Set(faults.flatMap((fault) => (isSuspicion(fault) && causes.has(fault) ? [] : fault.subject.id)));
   const checks = context.graph.watchedSubjects().filter((check) => !failed.has(check));
+  // A deployment may have replaced a server that was stopped on request, and its client needs a minute to learn the successor.
+  const certain = faults.filter((fault) => harmful.has(fault) || !isStoppedOnRequest(fault));
   // A check that is at risk has not been probed since the fault, so the checks that need that check are at risk too.
-  const linksAt = spreadFaults(faults, checks, context, new Set(checks));
+  const linksAt = spreadFaults(certain, checks, context, new Set(checks));
   const hasOutlived = (check: SubjectId, { startMs }: Fault): boolean =>
     nowMs - startMs > probedWithinMs && parseSubject(check).type === 'check';
   for (const check of checks.sort()) {
