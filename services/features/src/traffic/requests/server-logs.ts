@@ -2,8 +2,14 @@
 import { posix } from 'node:path';
 import { groupBy } from '@starling/contract';
 import { parseApache } from '../entrances/servers/apache.js';
-import { type ConfigurationFiles, type Directive, flatten, splitAddress } from '../entrances/servers/configuration.js';
-import { parseNginx } from '../entrances/servers/nginx.js';
+import {
+  argsOf,
+  type ConfigurationFiles,
+  type Directive,
+  flatten,
+  splitAddress,
+} from '../entrances/servers/configuration.js';
+import { blocksOf, parseNginx } from '../entrances/servers/nginx.js';
 import type { DeclaredLog } from './log-files.js';
 import { commonFormat, fromApacheFormat } from './log-format.js';
 import type { SiteNames } from './site-names.js';
@@ -135,12 +141,4 @@ function namesOf(declared: readonly string[]): SiteNames {
     .flatMap((name) => (name.startsWith('.') ? [name.slice(1), `*${name}`] : name))
     .filter((name) => !['', '_', '*', 'localhost'].includes(name));
   return names.length === 0 ? [''] : names;
-}
-
-function argsOf(directives: readonly Directive[], wanted: string): (readonly string[])[] {
-  return directives.flatMap(({ name, args }) => (name === wanted ? [args] : []));
-}
-
-function blocksOf(directives: readonly Directive[], wanted: string): (readonly Directive[])[] {
-  return directives.flatMap(({ name, block }) => (name === wanted && block !== undefined ? [block] : []));
 }

@@ -103,7 +103,7 @@ function withSharedTls(sites: readonly ServerSite[]): ServerSite[] {
   }));
 }
 
-function blocksOf(directives: readonly Directive[], wanted: string): (readonly Directive[])[] {
+export function blocksOf(directives: readonly Directive[], wanted: string): (readonly Directive[])[] {
   return directives.flatMap(({ name, block }) => (name === wanted && block !== undefined ? [block] : []));
 }
 
