@@ -1,6 +1,6 @@
 /** An invitation: all that a host needs to join, as text that survives a mail. */
 import { createHash } from 'node:crypto';
-import { printable } from '@starling/contract';
+import { parseJson, printable } from '@starling/contract';
 import { descriptorError, isClusterName, isNodeId } from '@starling/gossip/format';
 import { describeJoinedLabels, parseSeeds, readLabels } from '@starling/runtime';
 import { CommandError } from '../usage.js';
@@ -50,6 +50,8 @@ export interface Invitation extends NetworkSettings {
   /** Present if `defaultPageUrl` leads to this host. */
   readonly servesDefaultPage?: true;
 }
+
+type VersionedFields = Partial<Invitation> & { readonly version?: unknown };
 
 export const maxInvitationBytes = 1_000_000;
 const version = 1;
@@ -128,7 +130,8 @@ export function parseInvitation(text: string, source: string): Invitation {
   if (!block.includes(compact(end))) throw new CommandError(`${source} is truncated: copy the whole invitation again.`);
   const bytes = Buffer.from(block.slice(0, block.indexOf(compact(end))), 'base64');
   const body = bytes.subarray(0, -checksumBytes);
-  const fields = checksumOf(body).equals(bytes.subarray(-checksumBytes)) ? parseFields(body) : null;
+  const isWhole = checksumOf(body).equals(bytes.subarray(-checksumBytes));
+  const fields = (isWhole ? (parseJson(body.toString()) ?? null) : null) as VersionedFields | null;
   if (fields !== null && fields.version !== version)
     throw new CommandError(`${source} was made by a newer Starling: upgrade this host first.`);
   if (fields === null || !isInvitation(fields))
@@ -145,14 +148,6 @@ function checksumOf(body: Uint8Array): Buffer {
   return createHash('sha256').update(body).digest();
 }
 
-function parseFields(body: Buffer): (Partial<Invitation> & { readonly version?: unknown }) | null {
-  try {
-    return JSON.parse(body.toString()) as Partial<Invitation> | null;
-  } catch {
-    return null;
-  }
-}
-
 function isInvitation(fields: Partial<Invitation>): fields is Invitation {
   const { name, labels, notify = '', roots, node, page, renewedPage } = fields;
   const isLeaf = (leaf?: InvitedLeaf): boolean => isTextList([leaf?.certificate, leaf?.key ?? '']);
@@ -167,6 +162,6 @@ function isInvitation(fields: Partial<Invitation>): fields is Invitation {
   );
 }
 
-function isTextList(value: unknown): value is readonly string[] {
+export function isTextList(value: unknown): value is readonly string[] {
   return Array.isArray(value) && value.every((item) => typeof item === 'string');
 }

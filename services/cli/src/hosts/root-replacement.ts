@@ -11,6 +11,7 @@
  */
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { parseJson } from '@starling/contract';
 import { additionsIn, includesItem, itemsOfPolicy, policyKind, readPolicy } from '@starling/features/policy';
 import { isNodeId } from '@starling/gossip/format';
 import { parseCertificates } from '@starling/runtime/certificates';
@@ -19,7 +20,7 @@ import { signPolicy } from '../policy/applying.js';
 import { verifiedEntries } from '../signed-entries.js';
 import { CommandError } from '../usage.js';
 import { readIfPresent } from './host-folder.js';
-import { formatInvitation } from './invitation.js';
+import { formatInvitation, isTextList } from './invitation.js';
 import { makeInvitation } from './keyed-invitation.js';
 import type { InvitationOrder, OperatorFolder } from './operator-folder.js';
 import type { HostReport, RootStep } from './root-steps.js';
@@ -196,13 +197,10 @@ async function signPolicyOfHosts(folder: OperatorFolder, hosts: readonly Reached
 
 /** @throws CommandError */
 function parseReport(text: string): HostReport {
-  try {
-    const report = JSON.parse(text) as HostReport;
-    const { operatorKeys, policy, peers = [] } = report;
-    const isPolicy = policy === null || (typeof policy.text === 'string' && typeof policy.entry === 'string');
-    if (isPolicy && operatorKeys.every(isNodeId) && peers.every((name) => typeof name === 'string')) return report;
-  } catch {
-    // The error below covers a text that is no JSON object too.
-  }
+  const report = parseJson(text) as Partial<HostReport> | null | undefined;
+  const { operatorKeys, policy, peers = [] } = report ?? {};
+  const isPolicy = policy === null || isTextList([policy?.text, policy?.entry]);
+  if (isPolicy && isTextList(peers) && isTextList(operatorKeys) && operatorKeys.every(isNodeId))
+    return report as HostReport;
   throw new CommandError('Its answer cannot be read. Run the same release on all machines.');
 }

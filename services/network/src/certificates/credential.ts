@@ -16,6 +16,7 @@ import {
   appendSignature,
   checkCredential,
   clusterTagInput,
+  type CredentialContext,
   type CredentialVerdict,
   decodeCredential,
   encodeCredential,
@@ -55,13 +56,7 @@ export function makeCredential({ clusterTag, nodeId, chainPem, keyPem }: Credent
   );
 }
 
-export interface VerifyCredentialOptions {
-  readonly roots: TrustedRoots;
-  readonly cluster: string;
-  readonly clusterTag: Uint8Array;
-  readonly acceptsShared: boolean;
-  readonly wallMs: number;
-}
+type VerifyCredentialOptions = Omit<CredentialContext<boolean>, 'parse' | 'roots'> & { readonly roots: TrustedRoots };
 
 /** Never throws. */
 export function verifyCredential(bytes: Uint8Array, { roots, ...context }: VerifyCredentialOptions): CredentialVerdict {

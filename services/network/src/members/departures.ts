@@ -6,6 +6,7 @@
  * db-1 when it boots. Its peers see the old records of db-1, and repeat the dismissal.
  */
 import {
+  BoundedMap,
   type BundleReference,
   decodeBundleReferences,
   type DecodedBundle,
@@ -30,30 +31,16 @@ const ageToleranceMs = 10_000;
 /** If the time of a decision is unknown, a younger bundle than this shows that its member runs again. */
 const maxRunningAgeMs = 120_000;
 
-export class Departures {
-  /** The oldest decision comes first. */
-  readonly #byNode = new Map<NodeId, Departure>();
+/** The oldest decision comes first. */
+export class Departures extends BoundedMap<NodeId, Departure> {
   /** No dismissal of a running member is kept, because the nodes would keep repeating that dismissal to each other. */
   readonly #running = new Set<NodeId>();
   readonly #newestOf: (id: NodeId) => DecodedBundle | undefined;
 
   /** @param newestOf returns the newest stored bundle of a member */
   constructor(newestOf: (id: NodeId) => DecodedBundle | undefined) {
+    super(maxDepartures);
     this.#newestOf = newestOf;
-  }
-
-  all(): Departure[] {
-    return [...this.#byNode.values()];
-  }
-
-  get(id: NodeId): Departure | undefined {
-    return this.#byNode.get(id);
-  }
-
-  add(departure: Departure): void {
-    this.#byNode.set(departure.nodeId, departure);
-    const [oldest = departure.nodeId] = this.#byNode.keys();
-    if (this.#byNode.size > maxDepartures) this.#byNode.delete(oldest);
   }
 
   setRunning(id: NodeId, isRunning: boolean): void {
@@ -65,20 +52,20 @@ export class Departures {
   onMerged(event: Extract<EngineEvent, { type: 'bundle-merged' }>, wallMs: number): void {
     const { origin: nodeId, bundle, kinds: merged, ageMs, path } = event;
     const atMs = Math.round(wallMs - ageMs);
-    const known = this.#byNode.get(nodeId);
+    const known = this.get(nodeId);
     // A host that runs again from an old backup has a low incarnation, so only the time tells that its bundle is new.
     const decidedAtMs = known?.atMs === undefined ? wallMs - maxRunningAgeMs : known.atMs + ageToleranceMs;
-    if (known !== undefined && (isLaterBundle(bundle, known) || atMs > decidedAtMs)) this.#byNode.delete(nodeId);
+    if (known !== undefined && (isLaterBundle(bundle, known) || atMs > decidedAtMs)) this.delete(nodeId);
     const farewell = merged.includes(kinds.farewell) ? this.#newestOf(nodeId) : undefined;
     if (farewell !== undefined && isRetirement(farewell))
-      this.add({ nodeId, incarnation: farewell.incarnation, sequence: farewell.sequence, atMs });
+      this.set(nodeId, { nodeId, incarnation: farewell.incarnation, sequence: farewell.sequence, atMs });
     // The file has the decisions of restored bundles already, and their authors may no longer be trusted.
     if (path === 'restored' || !merged.includes(kinds.dismissals)) return;
     const payload = bundle.records.find(({ kind }) => kind === kinds.dismissals)?.payload;
     for (const dismissal of (payload && decodeBundleReferences(payload)) ?? []) {
       const newest = this.#newestOf(dismissal.nodeId);
       const runs = newest !== undefined && (this.#running.has(dismissal.nodeId) || isLaterBundle(newest, dismissal));
-      if (!runs && !this.#byNode.has(dismissal.nodeId)) this.add({ ...dismissal, atMs, isDismissed: true });
+      if (!runs && !this.has(dismissal.nodeId)) this.set(dismissal.nodeId, { ...dismissal, atMs, isDismissed: true });
     }
   }
 }

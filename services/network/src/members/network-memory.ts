@@ -125,7 +125,7 @@ export class NetworkMemory {
   async start(): Promise<void> {
     const { file, sampleIntervalMs } = this.#options;
     const { bundles = [], dismissals = [], departures = [], failed, savedAtMs } = (await file.read(parseMemory)) ?? {};
-    for (const departure of departures) this.#departures.add(departure);
+    for (const departure of departures) this.#departures.set(departure.nodeId, departure);
     for (const bundle of bundles) {
       const origin = originOf(bundle);
       this.#unrestored.set(origin, [...(this.#unrestored.get(origin) ?? []), bundle]);
@@ -233,7 +233,7 @@ export class NetworkMemory {
     const { origin, path } = event;
     this.#departures.onMerged(event, this.#options.clock.now().wallMs);
     // Only the node that gets old bundles first needs to act, and such bundles never begin their way as a push.
-    if (path === 'eager' || path === 'own' || this.#departures.get(origin) === undefined) return;
+    if (path === 'eager' || path === 'own' || !this.#departures.has(origin)) return;
     this.#tasks.after(farewellWaitMs, () => {
       const newest = this.#options.bundlesOf(origin)[0]?.bundle;
       if (newest !== undefined && !isRetirement(newest)) this.#repeatDeparture(origin, newest);
@@ -242,7 +242,7 @@ export class NetworkMemory {
 
   /** Dismisses only as far as `seen`, so that a false dismissal of all future bundles does not outlive its author. */
   #repeatDeparture(nodeId: NodeId, seen: Omit<BundleReference, 'nodeId'>): void {
-    if (this.#departures.get(nodeId) === undefined) return;
+    if (!this.#departures.has(nodeId)) return;
     if (this.#dismissals.some((own) => own.nodeId === nodeId && !isLaterBundle(seen, own))) return;
     this.#options.log.info({ node: nodeId }, 'Old records of a removed node have returned, and are dismissed');
     this.#addDismissals([{ nodeId, incarnation: seen.incarnation, sequence: seen.sequence + sequenceMargin }], true);
@@ -311,8 +311,7 @@ export class NetworkMemory {
     this.#saveIsDue = this.#haveMembersChanged = false;
     this.#savedAtMs = this.#options.clock.now().monotonicMs;
     const savedAtMs = Math.round(this.#options.clock.now().wallMs);
-    const all = this.#departures.all();
-    const departures = all.length === 0 ? undefined : all;
+    const departures = this.#departures.size === 0 ? undefined : [...this.#departures.values()];
     const memory: SavedMemory = { ...this.#nodesToSave(), dismissals: this.#dismissals, departures, savedAtMs };
     const text = `${JSON.stringify(memory)}\n`;
     this.#savedLength = text.length;

@@ -1,7 +1,13 @@
 /** The certificates that a process uses: whether leaf, key and roots fit together and others will accept them (docs/PROTOCOL.md 2.1, 3.1). */
 import { createPublicKey } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
-import { checkLeaf, type CredentialRejection, type NodeId, toHex, type ValidityPeriod } from '@starling/gossip/format';
+import {
+  checkLeaf,
+  type CredentialRejection,
+  type LeafHolder,
+  toHex,
+  type ValidityPeriod,
+} from '@starling/gossip/format';
 import {
   describeKeyType,
   leafKeyType,
@@ -58,12 +64,6 @@ export interface LeafFiles {
   readonly chainName?: string;
 }
 
-export interface CertificateHolder {
-  readonly cluster: string;
-  /** Null for a gateway. */
-  readonly nodeId: NodeId | null;
-}
-
 const advice: Partial<Record<CredentialRejection, string>> = {
   'wrong-cluster': 'Issue another one, or correct STARLING_CLUSTER.',
   'wrong-node': 'Issue one for this node, or restore its identity.',
@@ -76,7 +76,7 @@ const advice: Partial<Record<CredentialRejection, string>> = {
 export function checkCertificates(
   files: LeafFiles,
   roots: TrustedRoots,
-  holder: CertificateHolder,
+  holder: Omit<LeafHolder, 'acceptsShared'>,
   wallMs = Date.now(),
 ): Certificates {
   const { leafName } = files;

@@ -18,7 +18,6 @@ export {
 export {
   type Authority,
   buildTls,
-  type CertificateHolder,
   type Certificates,
   checkCertificates,
   type LeafFiles,

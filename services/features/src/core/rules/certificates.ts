@@ -7,16 +7,12 @@
 import { X509Certificate } from 'node:crypto';
 import { formatTimestamp } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
+import type { ValidityPeriod } from '@starling/gossip/format';
 import { readText, setting } from '@starling/runtime';
 import type { Authority } from '@starling/runtime/certificates';
 import type { OwnNode, Reading } from '../feature.js';
 import type { FileContent } from '../watch-file.js';
 import type { Explanation } from './record.js';
-
-export interface Validity {
-  readonly notBeforeMs: number;
-  readonly notAfterMs: number;
-}
 
 type OwnCertificate = ReturnType<OwnNode['certificate']>;
 type CertificateHolder = Pick<OwnNode, 'certificate' | 'renewalObstacle'>;
@@ -67,7 +63,7 @@ export function certificateReading(certificate: OwnCertificate, renewedBy: strin
   return { metric: certificateMetric, value: Math.min(...periods.map((period) => remainingRatioOf(period, now))) };
 }
 
-function lastingPeriodOf({ notBeforeMs, notAfterMs, lastsUntilMs = notAfterMs }: OwnCertificate): Validity {
+function lastingPeriodOf({ notBeforeMs, notAfterMs, lastsUntilMs = notAfterMs }: OwnCertificate): ValidityPeriod {
   return { notBeforeMs, notAfterMs: lastsUntilMs };
 }
 
@@ -90,17 +86,17 @@ function unrenewedAuthoritiesOf(certificate: OwnCertificate, renewedBy: string |
  * One invitation issues and renews the certificates of a node and of its gateway, so one warning is enough for both. The
  * gateway's certificate therefore counts as new unless it ends more than a day before the node's certificate.
  */
-export function gatewayCertificateReading(gateway: Validity, node: Validity, now: Now): Reading {
+export function gatewayCertificateReading(gateway: ValidityPeriod, node: ValidityPeriod, now: Now): Reading {
   const endsEarlier = gateway.notAfterMs < node.notAfterMs - dayMs;
   return { metric: gatewayCertificateMetric, value: endsEarlier ? remainingRatioOf(gateway, now) : 1 };
 }
 
-function remainingRatioOf({ notBeforeMs, notAfterMs }: Validity, { wallMs }: Now): number {
+function remainingRatioOf({ notBeforeMs, notAfterMs }: ValidityPeriod, { wallMs }: Now): number {
   return (notAfterMs - wallMs) / Math.min(notAfterMs - notBeforeMs, maxLifetimeMs);
 }
 
 /** Returns the dates of the first certificate in a file, or the reason why the file has none. */
-export function readValidity(content: FileContent): Validity | string {
+export function readValidity(content: FileContent): ValidityPeriod | string {
   if (typeof content !== 'string') return content.message;
   try {
     const { validFrom, validTo } = new X509Certificate(content);
@@ -110,7 +106,7 @@ export function readValidity(content: FileContent): Validity | string {
   }
 }
 
-export function describeValidity({ notAfterMs }: Validity): string {
+export function describeValidity({ notAfterMs }: ValidityPeriod): string {
   return `it is valid until ${formatTimestamp(notAfterMs / 1_000)}`;
 }
 

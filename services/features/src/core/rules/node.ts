@@ -11,6 +11,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { RulesResponse } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
+import type { ValidityPeriod } from '@starling/gossip/format';
 import { readPath, setting, type ValidSettingValues } from '@starling/runtime';
 import { type FeatureContext, FeatureStartError, type Provider, type Reading } from '../feature.js';
 import type { Needs } from '../needs.js';
@@ -27,7 +28,6 @@ import {
   gatewayCertificateReading,
   readValidity,
   renewalSettings,
-  type Validity,
 } from './certificates.js';
 import { type ConditionChanges, ConditionMonitor, type SavedConditions } from './condition-monitor.js';
 import { conditionFactsKind, factsOf } from './facts.js';
@@ -93,9 +93,9 @@ export const conditionsFeature: Provider<typeof settings, OwnNeeds, Needs<'rule'
 };
 
 /** Resolves to a function that returns the last readable dates of the gateway's certificate, or null if there are none. */
-async function watchGatewayCertificate(context: Context): Promise<() => Validity | null> {
+async function watchGatewayCertificate(context: Context): Promise<() => ValidityPeriod | null> {
   const path = context.settings.pageCertificate;
-  let validity: Validity | null = null;
+  let validity: ValidityPeriod | null = null;
   if (typeof path === 'string')
     await watchFile(context, { path }, (content) => {
       const found = readValidity(content);
@@ -167,7 +167,7 @@ class OwnConditions {
     readings: readonly Reading[],
     series: readonly SeriesReading[],
     isComplete: boolean,
-    gateway: Validity | null,
+    gateway: ValidityPeriod | null,
   ): void {
     const { clock, self, publish } = this.#context;
     const now = clock.now();

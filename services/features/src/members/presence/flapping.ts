@@ -40,34 +40,20 @@ export const flappingLimits = {
 } as const;
 
 const { text, boolean, time } = field;
-const leftBehindField = field.object<LeftBehind>({
-  node: text(64),
-  name: text(63),
-  hasShutDown: boolean,
-  sinceMs: time,
-});
+const machineField = field.object<LeftBehind>({ node: text(64), name: text(63), hasShutDown: boolean, sinceMs: time });
+const leftBehindField = field.appended(field.list(machineField, 8), []);
+const example: LeftBehind = { node: 'ab'.repeat(32), name: 'db-1', hasShutDown: false, sinceMs: 1 };
 
 export const outagesKind: RecordKind<Outages & { readonly leftBehind: readonly LeftBehind[] }> = {
   name: 'outages',
   number: 84,
   priority: 'essential',
-  summary:
-    'How often the node has lost all its peers lately, and up to eight machines that it expects under an old root.',
+  summary: 'How often the node has lost all its peers lately, and up to eight machines left under an old root.',
   examples: [
     { ...noOutages, leftBehind: [] },
-    {
-      count: 3,
-      sinceMs: 1_800_000_000_000,
-      leftBehind: [{ node: 'ab'.repeat(32), name: 'db-1', hasShutDown: false, sinceMs: 1 }],
-    },
+    { count: 3, sinceMs: 1_800_000_000_000, leftBehind: [example] },
   ],
-  ...codecOf(
-    field.object({
-      count: field.integer(),
-      sinceMs: time,
-      leftBehind: field.appended(field.list(leftBehindField, 8), []),
-    }),
-  ),
+  ...codecOf(field.object({ count: field.integer(), sinceMs: time, leftBehind: leftBehindField })),
 };
 
 /**
