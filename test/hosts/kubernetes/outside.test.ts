@@ -37,7 +37,8 @@ describe.runIf(outsideSkipReason === '')(`a host outside the cluster${outsideSki
   const textsOfOutage = (): string[] => outside.messages.slice(outage.earlierMessages).map(({ text }) => text);
 
   async function untilFurtherVisits(count: number): Promise<void> {
-    await expect.poll(() => outside.visits.length, poll).toBeGreaterThanOrEqual(outside.visits.length + count);
+    const total = outside.visits.length + count;
+    await vi.waitUntil(() => outside.visits.length >= total, poll);
   }
 
   beforeAll(async () => {
