@@ -290,11 +290,6 @@ export function nameOf(view: NetworkView, id: string): string {
   return distinctName(shown, id, !isRepeated(shown));
 }
 
-/** Nodes do not remember the routes of the past. */
-export function isRouteKnown({ asOf }: NetworkView, { id, via }: ShownNode): boolean {
-  return via !== null || id === asOf.node;
-}
-
 /** The neighbour through which the newest record of `node` arrived. */
 export function routeLabel(view: NetworkView, node: ShownNode): string {
   if (node.via === null) return '–';

@@ -92,8 +92,4 @@ async function add(): Promise<void> {
   align-items: center;
   gap: 8px;
 }
-select {
-  color: inherit;
-  font: inherit;
-}
 </style>
