@@ -12,7 +12,7 @@ defineProps<{ title: string }>();
     </svg>
     <h2>{{ title }}</h2>
     <p class="secondary"><slot /></p>
-    <div v-if="$slots['actions']" class="actions"><slot name="actions" /></div>
+    <div v-if="$slots['actions']" class="controls actions"><slot name="actions" /></div>
   </div>
 </template>
 
@@ -35,10 +35,7 @@ defineProps<{ title: string }>();
   max-width: 44ch;
 }
 .actions {
-  display: flex;
-  flex-wrap: wrap;
   justify-content: center;
-  gap: 8px;
   margin-top: 12px;
 }
 </style>

@@ -109,7 +109,7 @@ defineExpose({
 
 <template>
   <div class="overview">
-    <section class="status" aria-label="State of the network">
+    <section class="stack status" aria-label="State of the network">
       <ChoiceMenu
         v-if="namespaces.length > 0"
         label="Choose a namespace"
@@ -123,7 +123,7 @@ defineExpose({
       <Headline :workload-count="workloadCount" />
       <IncidentCards :graph="graph" />
     </section>
-    <div class="column">
+    <div class="stack column">
       <MachinesPanel v-if="areMachinesWide" ref="machinesPanel" :form="machinesForm" />
       <PastUsage v-if="page.pastMs !== null" />
       <DependencyPicture v-if="isPictureFirst && map.arrows.length > 0" :map="map" :rows="services.rows.value" />
@@ -136,7 +136,7 @@ defineExpose({
       <DependencyPicture v-if="!isPictureFirst && map.arrows.length > 0" :map="map" :rows="services.rows.value" />
       <SearchResults v-if="page.search !== ''" ref="searchResults" />
     </div>
-    <div class="column">
+    <div class="stack column">
       <LiveGossip v-if="machines.length > 1" />
       <MachinesPanel v-if="!areMachinesWide" ref="machinesPanel" :form="machinesForm" />
       <template v-if="page.pastMs === null && page.search === '' && page.namespace === null">
@@ -158,12 +158,6 @@ defineExpose({
   max-width: 1800px;
   margin: 0 auto;
   padding: 12px 16px;
-}
-.status,
-.column {
-  display: grid;
-  grid-template-columns: minmax(0, 1fr);
-  gap: 12px;
 }
 .status {
   position: relative;

@@ -80,7 +80,7 @@ const rows = computed(() => [
         <span class="secondary">value</span> <span class="truncate">{{ network.metric.value.title }}</span>
       </ChoiceMenu>
     </GossipPanel>
-    <div class="side">
+    <div class="stack">
       <MachineProof
         v-if="selected !== null && mesh !== null && network.view.value?.nodes.has(selected)"
         :key="selected"
@@ -91,7 +91,7 @@ const rows = computed(() => [
       />
       <section v-if="answers.length > 0" class="panel" aria-labelledby="answers-title">
         <header class="panel-head"><h2 id="answers-title">Connections</h2></header>
-        <ul class="panel-text answers" data-testid="answers">
+        <ul class="panel-text stack answers" data-testid="answers">
           <li v-for="{ text, isWarning } in answers" :key="text" :class="{ warning: isWarning }">{{ text }}</li>
         </ul>
       </section>
@@ -108,7 +108,7 @@ const rows = computed(() => [
         </header>
         <template v-if="trace !== null">
           <ReachCurve :trace="trace" />
-          <table data-testid="arrivals" :data-origin="nameOfNode(trace.origin)">
+          <table class="ruled" data-testid="arrivals" :data-origin="nameOfNode(trace.origin)">
             <thead class="small secondary">
               <tr>
                 <th v-for="title in ['Machine', 'Delay', 'From', 'Hops']" :key="title" scope="col">{{ title }}</th>
@@ -139,12 +139,6 @@ const rows = computed(() => [
   gap: 12px;
   padding: 12px 16px;
 }
-.side,
-.answers {
-  display: grid;
-  grid-template-columns: minmax(0, 1fr);
-  gap: 12px;
-}
 .answers {
   gap: 4px;
 }
@@ -154,16 +148,6 @@ select {
 table {
   width: calc(100% - 32px);
   margin: 0 16px 8px;
-  border-collapse: collapse;
-}
-th,
-td {
-  padding: 4px 8px 4px 0;
-  font-weight: inherit;
-  text-align: left;
-}
-tbody tr {
-  border-top: 1px solid var(--border);
 }
 tbody {
   font-size: var(--font-size-small);

@@ -52,7 +52,7 @@ const matching = computed(() =>
     :error="null"
     :is-loading="false"
   >
-    <div class="content">
+    <div class="stack">
       <form class="controls" @submit.prevent="page.when = typed.trim() || null">
         <div class="segments" role="group" aria-label="Usual spans of time">
           <button
@@ -104,12 +104,6 @@ const matching = computed(() =>
 </template>
 
 <style scoped>
-.content {
-  display: grid;
-  grid-template-columns: minmax(0, 1fr);
-  gap: 12px;
-}
-.controls,
 .typed,
 label {
   display: flex;
@@ -117,7 +111,6 @@ label {
   gap: 8px;
 }
 .controls {
-  flex-wrap: wrap;
   gap: 8px 16px;
 }
 .typed {

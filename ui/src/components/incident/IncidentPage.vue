@@ -116,7 +116,7 @@ const shown = computed(() => {
         <NoteDialog v-if="isWritingNote" :incident="id" @added="refresh" @close="isWritingNote = false" />
       </div>
     </template>
-    <div v-if="shown !== null" class="report">
+    <div v-if="shown !== null" class="stack">
       <dl data-testid="figures">
         <div v-for="{ label, value } in shown.report.figures" :key="label" class="panel padded">
           <dt class="secondary">{{ label }}</dt>
@@ -189,11 +189,6 @@ const shown = computed(() => {
   border: 1px solid currentColor;
   border-radius: var(--radius);
   background: var(--surface);
-}
-.report {
-  display: grid;
-  grid-template-columns: minmax(0, 1fr);
-  gap: 12px;
 }
 dl {
   display: grid;

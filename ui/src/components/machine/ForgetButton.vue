@@ -22,7 +22,7 @@ async function forget(): Promise<void> {
 
 <template>
   <button v-if="!isAsking" type="button" class="link" @click="isAsking = true">Forget this machine ...</button>
-  <span v-else class="question">
+  <span v-else class="controls question">
     Starling will stop listing {{ name }} as missing. If it returns, it joins again.
     <button type="button" class="button" @click="forget">Forget</button>
     <button type="button" class="button" @click="isAsking = false">Cancel</button>
@@ -32,10 +32,6 @@ async function forget(): Promise<void> {
 
 <style scoped>
 .question {
-  display: flex;
-  flex-wrap: wrap;
-  align-items: center;
-  gap: 8px;
   margin-top: 8px;
 }
 </style>

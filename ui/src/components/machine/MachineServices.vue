@@ -46,7 +46,7 @@ const time = computed(() => {
     <h2>
       Containers and services <span class="muted">{{ time }}</span>
     </h2>
-    <table>
+    <table class="ruled">
       <thead>
         <tr>
           <th scope="col">Name</th>
@@ -86,21 +86,10 @@ section {
   background: var(--surface);
 }
 table {
-  width: 100%;
-  border-collapse: collapse;
   table-layout: fixed;
-}
-th,
-td {
-  padding: 4px 8px 4px 0;
-  font-weight: 400;
-  text-align: left;
 }
 thead th {
   color: var(--text-muted);
-}
-tbody tr {
-  border-top: 1px solid var(--border);
 }
 .state {
   width: 120px;
@@ -110,7 +99,6 @@ tbody tr {
   padding-right: 0;
   text-align: right;
   white-space: nowrap;
-  font-variant-numeric: tabular-nums;
 }
 @media (width < 640px) {
   .image,

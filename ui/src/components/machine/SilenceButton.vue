@@ -49,7 +49,7 @@ async function add(): Promise<void> {
 <template>
   <button v-if="!isOpen" type="button" class="link" @click="update()">Silence ...</button>
   <section v-else class="silences" aria-label="Silences">
-    <p v-for="silence in silences" :key="silence.id" class="row">
+    <p v-for="silence in silences" :key="silence.id" class="controls">
       <span>
         Silenced until {{ formatDateTime(silence.until) }}
         <span class="secondary">{{ [silence.label, silence.rule, silence.reason].filter(Boolean).join(' · ') }}</span>
@@ -58,7 +58,7 @@ async function add(): Promise<void> {
         End silence
       </button>
     </p>
-    <form class="row" @submit.prevent="update(add)">
+    <form class="controls" @submit.prevent="update(add)">
       <label>
         Send no notifications about {{ name }} for
         <select v-model="duration" class="button">
@@ -85,11 +85,5 @@ async function add(): Promise<void> {
   flex-basis: 100%;
   gap: 8px;
   margin: 8px 0;
-}
-.row {
-  display: flex;
-  flex-wrap: wrap;
-  align-items: center;
-  gap: 8px;
 }
 </style>

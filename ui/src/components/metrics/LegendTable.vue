@@ -24,7 +24,7 @@ const rows = computed(() => {
 </script>
 
 <template>
-  <table data-testid="legend">
+  <table class="ruled" data-testid="legend">
     <thead>
       <tr>
         <th scope="col"><span class="visually-hidden">Line</span></th>
@@ -48,14 +48,9 @@ const rows = computed(() => {
 </template>
 
 <style scoped>
-table {
-  width: 100%;
-  border-collapse: collapse;
-}
 th,
 td {
   padding: 5px 0 5px 12px;
-  font-weight: 400;
   text-align: right;
   white-space: nowrap;
 }
@@ -68,9 +63,6 @@ th:first-child {
   text-align: left;
   white-space: normal;
   overflow-wrap: anywhere;
-}
-tbody tr {
-  border-top: 1px solid var(--border);
 }
 .key {
   display: inline-block;

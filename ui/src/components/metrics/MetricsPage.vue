@@ -75,9 +75,9 @@ onMounted(() => scrollTo(0, 0));
 </script>
 
 <template>
-  <article class="metrics" data-testid="metrics">
+  <article class="stack metrics" data-testid="metrics">
     <h1 class="visually-hidden">Metrics</h1>
-    <nav aria-label="Common metrics">
+    <nav class="controls" aria-label="Common metrics">
       <MetricLink
         v-for="metric in shortcuts"
         :key="metric"
@@ -135,18 +135,12 @@ onMounted(() => scrollTo(0, 0));
 
 <style scoped>
 .metrics {
-  display: grid;
-  grid-template-columns: minmax(0, 1fr);
-  gap: 12px;
   width: 100%;
   max-width: 1800px;
   margin: 0 auto;
   padding: 12px 16px 32px;
 }
 nav {
-  display: flex;
-  flex-wrap: wrap;
-  gap: 8px;
   min-height: 28px;
 }
 nav [aria-current] {

@@ -16,7 +16,7 @@ function choose(name: ChartRange): void {
 </script>
 
 <template>
-  <div class="range-bar">
+  <div class="controls range-bar">
     <div class="segments" role="group" aria-label="Time range">
       <button
         v-for="name in chartRangeNames"
@@ -45,9 +45,6 @@ function choose(name: ChartRange): void {
 
 <style scoped>
 .range-bar {
-  display: flex;
-  flex-wrap: wrap;
-  align-items: center;
   gap: 4px 12px;
 }
 @media (max-width: 420px) {

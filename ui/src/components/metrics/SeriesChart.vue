@@ -111,9 +111,9 @@ const moment = computed(() =>
       @zoom="emit('zoom', $event)"
     >
       <template v-if="isLarge" #head>
-        <div class="toolbar">
+        <div class="controls">
           <slot name="controls" />
-          <span v-if="dated !== null && content.lines.length > 0" class="actions">
+          <span v-if="dated !== null && content.lines.length > 0" class="controls actions">
             <slot name="actions" :question="question" :response="dated.response" :period="dated.period" />
           </span>
         </div>
@@ -144,13 +144,6 @@ const moment = computed(() =>
   position: absolute;
   width: 1px;
   height: 1px;
-}
-.toolbar,
-.actions {
-  display: flex;
-  flex-wrap: wrap;
-  align-items: center;
-  gap: 8px;
 }
 .actions {
   margin-left: auto;

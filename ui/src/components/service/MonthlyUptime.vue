@@ -27,7 +27,7 @@ const rows = computed(() =>
 </script>
 
 <template>
-  <table v-if="rows.length > 0" data-testid="months">
+  <table v-if="rows.length > 0" class="ruled" data-testid="months">
     <thead class="small secondary">
       <tr>
         <th v-for="title in ['Month, in UTC', 'Uptime', 'Down', 'Observed']" :key="title" scope="col">{{ title }}</th>
@@ -48,21 +48,15 @@ const rows = computed(() =>
 
 <style scoped>
 table {
-  width: 100%;
   margin-top: 8px;
-  border-collapse: collapse;
 }
 th,
 td {
   padding: 4px 0 4px 8px;
-  font-weight: inherit;
   text-align: right;
 }
 th:first-child {
   padding-left: 0;
   text-align: left;
-}
-tbody tr {
-  border-top: 1px solid var(--border);
 }
 </style>

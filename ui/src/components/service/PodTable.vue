@@ -60,7 +60,7 @@ const note = computed(() => {
 <template>
   <section class="panel padded" aria-label="Pods" data-testid="pods">
     <h2>Pods</h2>
-    <table v-if="rows.length > 0">
+    <table v-if="rows.length > 0" class="ruled">
       <thead class="small secondary">
         <tr>
           <th
@@ -104,18 +104,9 @@ const note = computed(() => {
 section {
   margin-bottom: 12px;
 }
-table {
-  width: 100%;
-  border-collapse: collapse;
-}
 th,
 td {
   padding: 5px 12px 5px 0;
-  font-weight: inherit;
-  text-align: left;
-}
-tbody tr {
-  border-top: 1px solid var(--border);
 }
 /* On a phone, each pod is a list of titled values. */
 @media (max-width: 760px) {

@@ -51,7 +51,7 @@ const measured = computed(() =>
         </button>
       </span>
     </header>
-    <table v-if="listed.length > 0">
+    <table v-if="listed.length > 0" class="ruled">
       <thead class="small secondary">
         <tr>
           <th scope="col">Name</th>
@@ -116,13 +116,10 @@ section {
 table {
   width: calc(100% - 32px);
   margin: 0 16px 8px;
-  border-collapse: collapse;
 }
 th,
 td {
   padding: 5px 12px 5px 0;
-  font-weight: inherit;
-  text-align: left;
   overflow-wrap: anywhere;
 }
 thead th {
@@ -132,9 +129,6 @@ thead th {
 thead button {
   min-width: 24px;
   min-height: 24px;
-}
-tbody tr {
-  border-top: 1px solid var(--border);
 }
 .named {
   display: flex;
