@@ -3,5 +3,6 @@ import { createApp } from 'vue';
 import { followSignInLink } from './api/sign-in-link.js';
 import App from './App.vue';
 import './styles.css';
+import './dialog.css';
 
 void followSignInLink().then(() => createApp(App).use(createPinia()).mount('#app'));

@@ -79,11 +79,6 @@ const lines = [
 <style scoped>
 .dialog {
   width: min(760px, calc(100vw - 16px));
-  padding: 20px 24px;
-  border: 1px solid var(--border-strong);
-  border-radius: 8px;
-  background: var(--surface);
-  color: inherit;
 }
 .columns {
   display: grid;

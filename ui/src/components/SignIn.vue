@@ -61,7 +61,7 @@ useEventListener(tokenRequests, 'required', async () => {
   >
     Sign in
   </button>
-  <dialog ref="dialog" class="form-dialog" aria-labelledby="sign-in-title" @close="reportOutcome">
+  <dialog ref="dialog" class="dialog" aria-labelledby="sign-in-title" @close="reportOutcome">
     <form v-if="session !== null && session.tokenScope !== 'none'" @submit.prevent="change(() => signIn(token.trim()))">
       <h2 id="sign-in-title">Sign in</h2>
       <SignInSteps v-if="wasOpened" :session="session" />
@@ -76,5 +76,3 @@ useEventListener(tokenRequests, 'required', async () => {
     </form>
   </dialog>
 </template>
-
-<style scoped src="./form-dialog.css"></style>

@@ -31,7 +31,7 @@ async function copy(): Promise<void> {
     <span aria-live="polite">{{ isCopied ? 'Copied' : 'Copy as Markdown' }}</span>
   </button>
   <Teleport to="body">
-    <dialog ref="dialog" class="form-dialog" aria-labelledby="markdown-title">
+    <dialog ref="dialog" class="dialog" aria-labelledby="markdown-title">
       <form method="dialog">
         <h2 id="markdown-title">Copy as Markdown</h2>
         <label
@@ -44,7 +44,6 @@ async function copy(): Promise<void> {
   </Teleport>
 </template>
 
-<style scoped src="../form-dialog.css"></style>
 <style scoped>
 .copy {
   justify-content: center;

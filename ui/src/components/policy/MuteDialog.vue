@@ -67,7 +67,7 @@ const mute = computed(() =>
         <input v-model="scope[key]" type="checkbox" /> {{ text }}
       </label>
     </fieldset>
-    <label class="reason">Why? (optional) <input v-model="reason" :maxlength="maxMuteReasonLength" /></label>
+    <label>Why? (optional) <input v-model="reason" :maxlength="maxMuteReasonLength" /></label>
   </PolicyEditDialog>
 </template>
 
@@ -87,24 +87,9 @@ legend {
   gap: 8px;
   min-height: 28px;
 }
-.reason {
-  display: grid;
-  gap: 4px;
-}
-.reason input {
-  height: 28px;
-  padding: 0 8px;
-  border: 1px solid var(--border-strong);
-  border-radius: var(--radius);
-  background: none;
-}
 @media (pointer: coarse) {
-  .choice,
-  .reason input {
+  .choice {
     min-height: 44px;
-  }
-  .reason input {
-    font-size: 16px;
   }
 }
 </style>

@@ -47,7 +47,7 @@ async function submit(): Promise<void> {
 
 <template>
   <Teleport to="body">
-    <dialog ref="dialog" class="form-dialog" aria-labelledby="policy-edit-title" @close="emit('close')" @keydown.stop>
+    <dialog ref="dialog" class="dialog" aria-labelledby="policy-edit-title" @close="emit('close')" @keydown.stop>
       <form @submit.prevent="submit">
         <h2 id="policy-edit-title">{{ title }}</h2>
         <template v-if="state !== 'done'">
@@ -79,9 +79,8 @@ async function submit(): Promise<void> {
   </Teleport>
 </template>
 
-<style scoped src="../form-dialog.css"></style>
 <style scoped>
-.form-dialog {
+.dialog {
   width: min(560px, calc(100vw - 16px));
   max-width: none;
 }

@@ -36,18 +36,11 @@ const edit = computed(() => {
   >
     <label>
       Warning {{ direction }}{{ unitText }}
-      <input v-model.number="typedWarning" class="field" type="number" step="any" required />
+      <input v-model.number="typedWarning" type="number" step="any" required />
     </label>
     <label>
       Critical {{ direction }}{{ unitText }}
-      <input v-model.number="typedCritical" class="field" type="number" step="any" :required="critical !== undefined" />
+      <input v-model.number="typedCritical" type="number" step="any" :required="critical !== undefined" />
     </label>
   </PolicyEditDialog>
 </template>
-
-<style scoped>
-label {
-  display: grid;
-  gap: 4px;
-}
-</style>
