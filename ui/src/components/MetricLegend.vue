@@ -2,7 +2,7 @@
 /** The colour scale of the nodes. */
 import { computed } from 'vue';
 import { colourAt } from '../domain/colour-scale.js';
-import { formatMetric } from '../domain/format.js';
+import { formatQuantity } from '../domain/format.js';
 import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
 
@@ -12,16 +12,12 @@ const page = usePage();
 const legend = computed(() => {
   const metric = network.metric.value;
   if (metric === null) return null;
-  const text = (value: number) => {
-    const { number, unit } = formatMetric(value, metric.unit, metric.name);
-    return `${number} ${unit}`.trim();
-  };
   const colours = Array.from({ length: 13 }, (_, i) => colourAt(i / 12, page.colourScheme));
   const { low, high } = network.scale.value;
   return {
     title: metric.title,
-    low: text(low),
-    high: text(high),
+    low: formatQuantity(low, metric.unit, metric.name),
+    high: formatQuantity(high, metric.unit, metric.name),
     background: `linear-gradient(to right, ${colours.join(', ')})`,
   };
 });

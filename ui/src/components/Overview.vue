@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The first screen. It answers three questions: is anything broken, what runs here, and how do the machines talk? */
 import { computed, defineAsyncComponent, useTemplateRef } from 'vue';
-import { allWorkloadsOf, printable } from '@starling/contract';
+import { allWorkloadsOf, compareNumerically, printable } from '@starling/contract';
 import { dependencyMapOf } from '../domain/dependency-map.js';
 import { hasWords } from '../domain/incident-text.js';
 import { graphOfNamespace, isCheckOfNamespace } from '../domain/namespace-view.js';
@@ -64,7 +64,7 @@ const namespaces = steadyComputed(() => {
   const owners = network.findings.value.flatMap(({ owners: own = [], isQuiet }) => (isQuiet ? [] : own));
   const troubled = new Set(owners.map(({ namespace }) => namespace));
   return [...new Set(allWorkloadsOf(services.workloads.answer.value).map(({ namespace }) => namespace))]
-    .sort((a, b) => Number(troubled.has(b)) - Number(troubled.has(a)) || a.localeCompare(b, 'en', { numeric: true }))
+    .sort((a, b) => Number(troubled.has(b)) - Number(troubled.has(a)) || compareNumerically(a, b))
     .map((name) => ({ value: name, text: printable(name), note: troubled.has(name) ? 'incident' : '' }));
 });
 

@@ -1,5 +1,5 @@
 /** Groups the nodes by a label, for the map and for the columns of the table. */
-import { kubernetesClusterLabel, printable, withPlainZoneLabel, zoneOf } from '@starling/contract';
+import { compareNames, kubernetesClusterLabel, printable, withPlainZoneLabel, zoneOf } from '@starling/contract';
 import type { NetworkView, ShownNode } from './network-view.js';
 
 /** A label with more values than this divides the nodes into too many groups. */
@@ -68,12 +68,8 @@ export function groupNodes(view: NetworkView, label: string | null, needy: Reado
   return [...groups]
     .map(([name, nodes]) => ({
       name: printable(name),
-      nodes: nodes.sort((a, b) => rank(a) - rank(b) || collator.compare(a.name, b.name) || (a.id < b.id ? -1 : 1)),
+      nodes: nodes.sort((a, b) => rank(a) - rank(b) || compareNames(a, b) || (a.id < b.id ? -1 : 1)),
       needy: nodes.filter(({ id }) => needy.has(id)).length,
     }))
-    .sort(
-      (a, b) => Number(a.name === '') - Number(b.name === '') || b.needy - a.needy || collator.compare(a.name, b.name),
-    );
+    .sort((a, b) => Number(a.name === '') - Number(b.name === '') || b.needy - a.needy || compareNames(a, b));
 }
-
-const collator = new Intl.Collator('en', { numeric: true });

@@ -1,5 +1,5 @@
 /** Searches and sorts the nodes for the table. */
-import type { Finding } from '@starling/contract';
+import { compareNames, type Finding } from '@starling/contract';
 import { nameOf, type KnownNode, type Measured, type NetworkView } from './network-view.js';
 import { stateText } from './node-state.js';
 import { type Vitals, vitalNames, vitalsOf } from './vitals.js';
@@ -81,8 +81,7 @@ export function rowOf(view: NetworkView, { findings, all }: RowFacts, known: Kno
 
 type Comparison = (a: NodeRow, b: NodeRow) => number;
 
-const collator = new Intl.Collator('en', { numeric: true });
-const byName: Comparison = (a, b) => collator.compare(a.known.node.name, b.known.node.name);
+const byName: Comparison = (a, b) => compareNames(a.known.node, b.known.node);
 
 function comparison({ column, direction }: Sort): Comparison {
   const sign = direction === 'ascending' ? 1 : -1;

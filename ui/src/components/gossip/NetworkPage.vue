@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** The gossip on a page of its own, with the answers about its connections, and the measured arrivals as a table. */
 import { computed, defineAsyncComponent, ref, watch } from 'vue';
+import { compareNames } from '@starling/contract';
 import { printedUnit } from '../../domain/format.js';
 import { answersOf } from '../../domain/mesh-answers.js';
 import { nameOf } from '../../domain/network-view.js';
@@ -42,7 +43,7 @@ const nameOfNode = (id: string | null): string =>
 const signers = steadyComputed(() =>
   [...(network.newest.value?.nodes.values() ?? [])]
     .flatMap(({ node: { id, state } }) => (state === 'alive' ? { id, name: nameOfNode(id) } : []))
-    .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
+    .sort(compareNames),
 );
 watch(signers, (now) => {
   if (!now.some(({ id }) => id === origin.value)) origin.value = '';
