@@ -17,6 +17,7 @@ const props = defineProps<{
 }>();
 const emit = defineEmits<{ select: []; point: [isPointed: boolean] }>();
 const page = usePage();
+const address = computed(() => page.addressOf(props.id));
 const isShown = computed(() => props.isChosen || props.spot.labelWidth > 0);
 </script>
 
@@ -30,7 +31,7 @@ const isShown = computed(() => props.isChosen || props.spot.labelWidth > 0);
     <a
       v-if="!isFolded"
       :class="isShown ? 'label' : 'visually-hidden'"
-      :href="page.addressOf(id)"
+      :href="address"
       @click.exact.prevent="emit('select')"
       @mouseenter="emit('point', true)"
       @mouseleave="emit('point', false)"
@@ -64,13 +65,15 @@ const isShown = computed(() => props.isChosen || props.spot.labelWidth > 0);
 }
 .label {
   top: var(--gap);
-  display: grid;
-  justify-items: center;
   border-radius: var(--radius);
   color: inherit;
   text-decoration: none;
 }
+/* A grid would centre the lines too, but takes longer to lay out with each new value. */
 .label > * {
+  display: block;
+  width: fit-content;
+  margin: 0 auto;
   padding: 0 2px;
   border-radius: var(--radius);
   background: color-mix(in srgb, var(--background) 80%, transparent);

@@ -22,8 +22,10 @@ export interface MachineLook {
 const joinedMs = 30_000;
 /** Fewer colours spare most redraws, because a small change of a value then leaves the canvas as it is. */
 const colourSteps = 12;
+/** A graph with more machines shows new values only every two seconds, because each new label and colour is painted. */
+const maxMachinesEachSecond = 16;
 
-/** The looks change once a second, and not with each message of the stream. They stand still during a pause. */
+/** The looks change with the clock, and not with each message of the stream. They stand still during a pause. */
 export function useMachineLooks(
   mesh: () => Mesh,
   places: ComputedRef<Mesh['places']>,
@@ -77,7 +79,9 @@ export function useMachineLooks(
     };
   }
 
-  const tick = (): unknown => (page.pastMs !== null ? network.view.value : page.isPaused || network.nowMs.value);
+  const period = (): number =>
+    Math.floor(network.nowMs.value / (ids.value.size > maxMachinesEachSecond ? 2_000 : 1_000));
+  const tick = computed(() => (page.pastMs !== null ? network.view.value : page.isPaused || period()));
   return sampledOn([tick, places, hinges, () => network.metric.value?.id, () => page.colourScheme], () => {
     const { value: view } = network.view;
     const looks = new Map<string, MachineLook>();
