@@ -81,6 +81,16 @@ it('ten machines use the whole height of their place, and leave room for a tag b
   expect(top + height - (spots.get('p0-9')?.y ?? 0)).toBeLessThan(60);
 });
 
+it('the two zones of the demo are rings that fill their cards on the first screen', () => {
+  const places = placesOf([5, 5]);
+  const room = { width: 425, height: 300, maxHeight: 380, folded: new Set<string>(), opened: null };
+  const spots = [...layoutGraph(places, reseat(new Map(), places), room).spots.values()];
+  expect(spots.filter(({ isLabelAbove }) => isLabelAbove)).toHaveLength(6);
+  expect(Math.max(...spots.map(({ y }) => y))).toBeGreaterThan(240);
+  expect(Math.min(...spots.map(({ labelWidth }) => labelWidth))).toBeGreaterThan(75);
+  expect((spots[2]?.x ?? 0) - (spots[3]?.x ?? 0)).toBeGreaterThan(100);
+});
+
 it('machines glide to their new seats when a place has no spare seat', () => {
   const before = layoutOf(placesOf([5]));
   const after = layoutOf(placesOf([8]));

@@ -55,7 +55,8 @@ export function seatsInDisc(count: number, { left, top, width }: Area): Spot[] {
 export function seatsInCard(count: number, area: Area): Spot[] {
   const honeycomb = seatsInHoneycomb(count, area);
   const ring = count <= maxRingSeats ? seatsOnRing(count, area) : [];
-  const wantedWidth = Math.min(0.85 * seatSize.width, honeycomb[0]?.labelWidth ?? 0);
+  // A small place accepts shorter names on its ring, because the spare seat would take a whole row of a honeycomb.
+  const wantedWidth = Math.min((count <= 6 ? 0.72 : 0.85) * seatSize.width, honeycomb[0]?.labelWidth ?? 0);
   return (ring[0]?.labelWidth ?? 0) >= Math.max(minLabel.width, wantedWidth) ? ring : honeycomb;
 }
 
@@ -70,7 +71,11 @@ function seatsOnRing(count: number, { left, top, width, height }: Area): Spot[] 
   const depth = rimCount % 2 === 0 || rimCount < 3 ? 1 : Math.cos(Math.PI / rimCount);
   const rim = Array.from({ length: rimCount }, (_, index) => {
     const angle = (2 * Math.PI * (index - (rimCount % 2 === 0 ? 0.5 : 0))) / rimCount;
-    return { x: halfWidth * Math.sin(angle), y: halfHeight * ((2 * (1 - Math.cos(angle))) / (1 + depth) - 1) };
+    const across = halfWidth * Math.sin(angle);
+    // Two neighbours at the top or bottom of a narrow ring move apart, so that their labels do not touch.
+    const minAcross = Math.abs(across) < 1 ? 0 : Math.min(halfWidth, seatSize.width / 2);
+    const x = Math.sign(across) * Math.max(Math.abs(across), minAcross);
+    return { x, y: halfHeight * ((2 * (1 - Math.cos(angle))) / (1 + depth) - 1) };
   });
   const isLabelAbove = ({ y }: Point): boolean => y < -1;
   const collide = (a: Point, b: Point): boolean =>

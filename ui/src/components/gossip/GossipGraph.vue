@@ -28,6 +28,8 @@ const props = defineProps<{
   maxHeight: number;
   /** Large places are folded if the network has more machines. */
   maxNames: number;
+  /** The small graph has no room for the delay at each machine of the route. */
+  showsDelays: boolean;
   selected: string | null;
 }>();
 const emit = defineEmits<{ select: [id: string] }>();
@@ -82,7 +84,7 @@ const groups = computed(() =>
     const labels = place.machines.flatMap((id) => {
       const look = looks.value.get(id);
       const spot = layout.value.spots.get(id);
-      const hasNote = route.value.has(id) && (!isFolded || id === props.trace?.origin);
+      const hasNote = id === props.trace?.origin || (route.value.has(id) && !isFolded && props.showsDelays);
       if (look === undefined || spot === undefined || (isFolded && !hasNote && look.style.role === null)) return [];
       return { id, look, spot, traceNote: hasNote ? (traceNotes.value.get(id) ?? '') : '' };
     });

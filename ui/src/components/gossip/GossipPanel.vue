@@ -33,7 +33,8 @@ const sentenceSize = useElementSize(useTemplateRef<HTMLElement>('sentenceLine'))
 const sentenceHeight = computed<number>((before) => Math.max(before ?? 0, sentenceSize.height.value));
 
 const room = computed(() => {
-  if (!props.isFullPage) return { height: count.value <= 3 ? 200 : 260, maxHeight: 380, maxNames: 16 };
+  if (!props.isFullPage)
+    return { height: count.value <= 3 ? 200 : count.value <= 6 ? 260 : 300, maxHeight: 380, maxNames: 16 };
   const fitting = Math.min(viewport.height.value - 250, viewport.width.value, 300 + 40 * count.value, 800);
   // The height changes in steps, because the window of a phone changes its height while the user scrolls.
   const height = Math.max(340, 20 * Math.floor(fitting / 20));
@@ -83,6 +84,7 @@ const legend = computed(() => {
           v-bind="room"
           :mesh="mesh"
           :trace="trace"
+          :shows-delays="isFullPage"
           :selected="selected ?? null"
           @select="(id) => emit('select', id)"
         />
