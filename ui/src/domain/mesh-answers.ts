@@ -1,6 +1,7 @@
 /** Answers an operator's questions about the mesh: what hangs on one machine, what is behind a router, and what uses TCP. */
 import { groupBy, listOf, printable, tcpReasonTexts } from '@starling/contract';
-import type { Mesh } from './mesh.js';
+import { formatRoundTrip } from './format.js';
+import type { Mesh, MeshLink } from './mesh.js';
 import { nameOf, type NetworkView } from './network-view.js';
 
 /** A place whose connections to all other places end at one machine, which is inside or outside the place. */
@@ -71,4 +72,11 @@ function describeTransports({ attachments, links }: Mesh, view: NetworkView): st
     return sentences;
   const isComplete = [...view.nodes.values()].every(({ node }) => node.state !== 'alive' || attachments.has(node.id));
   return [isComplete ? 'All connections use QUIC.' : 'All known connections use QUIC.'];
+}
+
+/** Returns a text such as `QUIC, 12 ms`. A node without an attachment may be too old to say that it uses TCP. */
+export function describeLink({ from, to, roundTripSeconds, fault, tcpReason }: MeshLink, mesh: Mesh): string {
+  const { number, unit } = formatRoundTrip(roundTripSeconds);
+  const quic = mesh.attachments.has(from) && mesh.attachments.has(to) ? 'QUIC, ' : '';
+  return fault ?? `${tcpReason === null ? quic : `TCP (${tcpReasonTexts[tcpReason]}), `}${number} ${unit}`;
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { linesOf } from './graph-scene.js';
 import { type Attachment, type MeshInput, meshOf } from './mesh.js';
-import { answersOf, hingesOf } from './mesh-answers.js';
+import { answersOf, describeLink, hingesOf } from './mesh-answers.js';
 import { type ShownNode, viewOfSnapshot } from './network-view.js';
 import { idOf, nodeOf, peerOf, snapshotOf } from './sample-network.fixture.js';
 
@@ -136,5 +136,22 @@ describe('the answers about connections', () => {
 
   it('claim nothing about the connections of an old node', () => {
     expect(setUp('aa', { attachments: [{}, null] }).answers).toEqual(['All known connections use QUIC.']);
+  });
+});
+
+describe('a connection to a node of an old release', () => {
+  it('uses TCP if the new node says so', () => {
+    const view = viewOfSnapshot(snapshotOf([nodeOf(0), nodeOf(1)]), 0);
+    const reports = [
+      { id: idOf(1), peers: [peerOf(0, { tcpReason: 'udp-unanswered' })] },
+      { id: idOf(0), peers: [peerOf(1)] },
+    ];
+    const mesh = meshOf({ view, reports, sides: [], gossiped: null });
+    expect(mesh.links.map((link) => describeLink(link, mesh))).toEqual(['TCP (UDP gets no answer), 1 ms']);
+  });
+
+  it('is not called QUIC', () => {
+    const { mesh } = setUp('aaa', { attachments: [{}, {}, null], peers: { 0: [1], 2: [0] } });
+    expect(mesh.links.map((link) => describeLink(link, mesh))).toEqual(['QUIC, 1 ms', '1 ms']);
   });
 });

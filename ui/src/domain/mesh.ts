@@ -144,9 +144,14 @@ function linksOf({ view, reports, gossiped }: MeshInput): MeshLink[] {
       links.set(pairKey(a, b), { ...known, ...facts, ...sortedEnds(a, b) });
   };
   for (const { id, peers } of reports)
-    for (const { id: peer, roundTripSeconds, lossRatio, tcpReason = null } of peers) {
+    for (const { id: peer, roundTripSeconds, lossRatio, tcpReason } of peers) {
       const isLossy = gossiped === null && lossRatio !== null && lossRatio > lossyRatio;
-      add(id, peer, { roundTripSeconds, tcpReason, fault: isLossy ? lossFigure(lossRatio) : null });
+      // A node before 0.9.0 names no transport, so its report must not erase the reason that the other end gives.
+      add(id, peer, {
+        roundTripSeconds,
+        ...(tcpReason && { tcpReason }),
+        fault: isLossy ? lossFigure(lossRatio) : null,
+      });
     }
   for (const link of gossiped?.badLinks ?? []) add(link.from, link.to, { fault: faultFigure(link) });
   return [...links.values()];

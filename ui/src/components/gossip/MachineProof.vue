@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** The machine that was clicked in the graph: its key, the verification of its records, and its known connections. */
 import { computed, onMounted, useTemplateRef } from 'vue';
-import { tcpReasonTexts } from '@starling/contract';
-import { formatDateTime, formatRoundTrip, inGroups } from '../../domain/format.js';
+import { formatDateTime, inGroups } from '../../domain/format.js';
 import type { Mesh } from '../../domain/mesh.js';
+import { describeLink } from '../../domain/mesh-answers.js';
 import { nameOf, type NetworkView } from '../../domain/network-view.js';
 import { useNodeDetail } from '../../stores/node-detail.js';
 import { usePage } from '../../stores/page.js';
@@ -28,12 +28,10 @@ const identity = computed((): Fact[] => {
 const connections = computed(() =>
   props.mesh.links
     .filter(({ from, to }) => from === props.nodeId || to === props.nodeId)
-    .map(({ from, to, roundTripSeconds, fault, tcpReason }) => {
-      const { number, unit } = formatRoundTrip(roundTripSeconds);
-      const transport = tcpReason === null ? 'QUIC' : `TCP (${tcpReasonTexts[tcpReason]})`;
-      const peer = nameOf(props.view, from === props.nodeId ? to : from);
-      return { peer, text: fault ?? `${transport}, ${number} ${unit}` };
-    }),
+    .map((link) => ({
+      peer: nameOf(props.view, link.from === props.nodeId ? link.to : link.from),
+      text: describeLink(link, props.mesh),
+    })),
 );
 const total = computed(() => props.mesh.attachments.get(props.nodeId)?.connections ?? 0);
 </script>
