@@ -11,7 +11,7 @@ import {
   printable,
   victimsBeyondTitle,
 } from '@starling/contract';
-import { type AttentionItem, victimRowsOf } from '../domain/attention.js';
+import { type AttentionItem, ownCheckNotesOf, victimRowsOf } from '../domain/attention.js';
 import type { Graph } from '../domain/service-graph.js';
 import { formatCount, formatSince } from '../domain/format.js';
 import { incidentIdOfFinding } from '../domain/logged-incidents.js';
@@ -77,13 +77,7 @@ const cards = computed(() =>
     const victims = victimRowsOf(affected, first);
     return {
       ...item,
-      notes: [
-        item.text,
-        item.traits.join(', '),
-        ...victimRowsOf(ownChecks)
-          .filter(({ text }) => !victims.some((victim) => victim.text === text))
-          .map(({ text }) => `Its check ${printable(text)}`),
-      ].filter((note) => note !== ''),
+      notes: [item.text, item.traits.join(', '), ...ownCheckNotesOf(ownChecks, victims, first)].filter(Boolean),
       incident: first && incidentIdOfFinding(first, view),
       victims: groupByLabel(victims.slice(0, maxVictims)),
       moreVictims: victims.length - maxVictims,

@@ -3,7 +3,7 @@ import { findingsOf } from '@starling/features';
 import { rejectionReasons } from '@starling/gossip/format';
 import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../test/support/findings.js';
-import { attentionOf, transientMs, victimRowsOf } from './attention.js';
+import { attentionOf, ownCheckNotesOf, transientMs, victimRowsOf } from './attention.js';
 import { viewOfSnapshot, viewWithChanges, type NetworkView, type ShownNode } from './network-view.js';
 import { changesOf, idOf, nodeOf, snapshotOf } from './sample-network.fixture.js';
 
@@ -84,6 +84,7 @@ it('a victim repeats neither its name nor the reason of its cause', () => {
   const harm = { statement: checkOf('front', 'HTTP status 503').statement };
   const cause = { ...checkOf('api', 'connection refused'), harm } as Parameters<typeof victimRowsOf>[1];
   expect(victimRowsOf(victims, cause)).toMatchObject([{ label: 'down' }, { label: 'down (from 2 of 3 machines)' }]);
+  expect(ownCheckNotesOf([checkOf('api', 'HTTP status 503')], [], cause)).toEqual(['Its check is down']);
 });
 
 it('has one item for a shared cause, critical ones first, with its nodes, its start, and what they have in common', () => {

@@ -95,6 +95,17 @@ export function victimRowsOf(
   });
 }
 
+/** Returns a note for each check of the cause's own service, without the words that the card has already. */
+export function ownCheckNotesOf(
+  checks: readonly Finding[],
+  victims: readonly { text: string }[],
+  cause?: Finding,
+): string[] {
+  return victimRowsOf(checks, cause)
+    .filter(({ text }) => !victims.some((victim) => victim.text === text))
+    .map(({ text }) => `Its check ${printable(text)}`);
+}
+
 /**
  * Returns what follows a victim's name, such as `is down: HTTP status 503`. The label, `down: HTTP status 503`, has no verb
  * for a state, so that it also fits several names.
