@@ -13,7 +13,7 @@ const cursorMs = defineModel<number | null>('cursorMs', { default: null });
 </script>
 
 <template>
-  <div v-if="contents.length > 0" class="charts">
+  <div v-if="contents.length > 0" class="chart-grid">
     <ChartCard
       v-for="content in contents"
       :key="content.chart.key"
@@ -24,11 +24,3 @@ const cursorMs = defineModel<number | null>('cursorMs', { default: null });
     />
   </div>
 </template>
-
-<style scoped>
-.charts {
-  display: grid;
-  grid-template-columns: repeat(auto-fit, minmax(min(100%, 300px), 1fr));
-  gap: 12px;
-}
-</style>
