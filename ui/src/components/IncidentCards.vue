@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** What needs attention: a card for each incident, or for a cause that many machines share. */
-import { computed, ref } from 'vue';
+import { computed, defineAsyncComponent, ref } from 'vue';
 import {
   type Finding,
   firstCommandOf,
@@ -23,9 +23,11 @@ import AcknowledgeButton from './AcknowledgeButton.vue';
 import IncidentLink from './incident/IncidentLink.vue';
 import RowLines from './incident/RowLines.vue';
 import MuteButton from './policy/MuteButton.vue';
-import QuietNote from './QuietNote.vue';
 import SeverityIcon from './SeverityIcon.vue';
 import SilenceNote from './SilenceNote.vue';
+
+/** The texts of all reasons are loaded only for a finding that sends no message. */
+const QuietNote = defineAsyncComponent(() => import('./QuietNote.vue'));
 
 const props = defineProps<{ graph: Graph }>();
 const network = useNetwork();
@@ -153,7 +155,7 @@ function open(item: AttentionItem): void {
             <span v-if="card.since !== null" class="secondary"
               >since {{ formatSince(Date.parse(card.since), network.shownMs.value) }}</span
             >
-            <QuietNote :findings="card.findings ?? []" />
+            <QuietNote v-if="card.findings?.some(({ isQuiet }) => isQuiet)" :findings="card.findings" />
             <RowLines :rows="card.reasons" />
           </span>
         </component>
