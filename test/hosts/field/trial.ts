@@ -21,7 +21,8 @@ const earlyMs = 60_000;
 const repetition = { faultMs: 150_000, pauseMs: 120_000 } as const;
 /** A fault follows a restart or a replacement after this time. */
 const afterDisruptionMs = 30_000;
-const staggerMs = 2_000;
+/** The cases begin this far apart, so that their new pods do not overload two cores. */
+const staggerMs = 5_000;
 /** Visits count from this time after the staging, because some faults need a moment to take effect. */
 const takingEffectMs = 15_000;
 
