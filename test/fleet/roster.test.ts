@@ -161,6 +161,24 @@ story(
 );
 
 story(
+  'a node that drops the old root rejects no record of a peer that has renewed its certificate while it ran',
+  { machines: hosts(2) },
+  async ({ fleet }) => {
+    const { node } = fleet.machine('host-2');
+    await trustBothRoots(fleet, 'host-1');
+    node.authority = { root: 0, trusted: [0, 1] };
+    node.restart();
+    await fleet.run('2s');
+    node.authority = { ...node.authority, root: 1 };
+    node.certificate = { ...node.certificate, notAfterMs: node.certificate.notAfterMs + 1_000 };
+    await fleet.run('40s');
+    await installNewRoot(fleet, 'host-1');
+    await fleet.run('20s');
+    expect(fleet.sentences('host-1')).toEqual([]);
+  },
+);
+
+story(
   'the warnings that a host has last published about its certificates end when its root is replaced',
   { machines: twoSenders(3) },
   async ({ fleet }) => {

@@ -263,9 +263,9 @@ export class Admission {
   #restoreUntrusted(pending: PendingVerification, credential: VerifiedCredential): void {
     const { origins, revoked } = this.#context;
     const id = pending.bundle.origin;
-    // Several stored bundles may have the credential, and are verified at the same time.
-    if (origins.get(id)?.isTrusted === false) return this.#merge(pending, null);
-    if (origins.get(id) !== undefined || revoked.has(id, credential.facts)) return;
+    // An earlier bundle of a known origin may still have its credential under the old root, beside a current record.
+    if (origins.get(id) !== undefined) return this.#merge(pending, null);
+    if (revoked.has(id, credential.facts)) return;
     if (findRejectionReason('verified', pending, undefined, this.#context) !== null) return;
     const origin = this.#credentials.admit(id, credential, true);
     this.#credentials.distrust(origin);
