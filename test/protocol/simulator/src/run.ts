@@ -56,7 +56,8 @@ export class Run {
     this.world = new World({
       seed: options.seed,
       connections: { type: 'logarithmic' },
-      sampleIntervalMs: options.plan.sampleIntervalMs ?? 1_000,
+      // A real node becomes idle only with the default interval, since it could not answer a roll call after a longer one.
+      sampleIntervalMs: Math.min(options.plan.sampleIntervalMs ?? 1_000, isIdle ? 1_000 : Number.POSITIVE_INFINITY),
       metrics: options.plan.metrics ?? 30,
       isIdleEnabled: isIdle,
       hasSteadyValues: isIdle,
