@@ -2,6 +2,7 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { MadeUpCluster } from './rig/cluster.js';
+import { runCommand } from './rig/command-line.js';
 import { ControllerCounts } from './rig/controller-counts.js';
 import { RecordedEngine } from './rig/docker.js';
 import { Fleet } from './rig/fleet.js';
@@ -171,11 +172,28 @@ it.each([
   await expectTexts(fleet, '4m', text);
 });
 
+it("with Compose, HAProxy's counters belong to a site whose label chooses a path", async () => {
+  const { fleet, engine, reject } = await startCompose('backend', { 'starling.entrance': '/config' });
+  const { output } = await runCommand(fleet.machine('nas'), ['doctor']);
+  expect(output).toContain('real requests of 1 site');
+  expect(output).not.toContain('[requests-uncounted]');
+  fleet.machine('nas').editFile('/srv/proxy/haproxy.cfg');
+  engine.isFailing = true;
+  engine.refresh();
+  reject();
+  await expectTexts(
+    fleet,
+    '5m',
+    /^Critical: the site shop-proxy:8080\/config on nas is down[^]*haproxy\.cfg was changed/,
+  );
+});
+
 /** @param rejecter the side of HAProxy that counts the rejections */
-async function startCompose(rejecter: string) {
+async function startCompose(rejecter: string, labels = {}) {
   let engine!: RecordedEngine;
   const prepare = (machine: Machine): void => {
     engine = new RecordedEngine(machine, 'deploy');
+    engine.labels.set('proxy', labels);
     engine.mounts.set('proxy', { Source: '/srv/proxy', Destination: '/etc/haproxy' });
     machine.files.write(
       '/srv/proxy/haproxy.cfg',
@@ -196,7 +214,9 @@ async function startCompose(rejecter: string) {
   const lineOf = (side: string, code: keyof typeof totals): string =>
     `haproxy_${side}_http_responses_total{proxy="web",code="${code}"} ${totals[code]}\n`;
   engine.pages.set('proxy:8405/metrics?scope=backend&scope=frontend', () =>
-    [lineOf('frontend', '2xx'), lineOf('frontend', '4xx'), lineOf('backend', '2xx'), lineOf(rejecter, '4xx')].join(''),
+    [lineOf('frontend', '2xx'), lineOf('frontend', '4xx'), lineOf('backend', '2xx'), lineOf(rejecter, '4xx')].join(
+      '',
+    ),
   );
   await expectTexts(fleet, '5m');
   return { fleet, engine, reject: () => (rejectedPerSecond = 1) };

@@ -18,6 +18,7 @@ import {
 } from '../../records/entrances/record.js';
 import { hostingNodeOf } from '../checks/findings.js';
 import { innerNameOf } from '../entrances/inner-probes.js';
+import { siteOfEntrance } from '../entrances/names.js';
 import { findClosedSites, findUnprovenSites } from './closed-sites.js';
 import type { CounterLabel } from './counts.js';
 import type { Router } from './router.js';
@@ -302,7 +303,7 @@ function isBare(entrance: Entrance): boolean {
 
 /** Returns true for the entrance at a published port of the router's own container. */
 function isPublishedPort({ declaredBy, name, port }: Entrance, { unit }: Router): boolean {
-  return declaredBy === unit && name.endsWith(`:${port}`);
+  return declaredBy === unit && siteOfEntrance(name).endsWith(`:${port}`);
 }
 
 function hostOf(site: string): string {
