@@ -214,9 +214,7 @@ async function startCompose(rejecter: string, labels = {}) {
   const lineOf = (side: string, code: keyof typeof totals): string =>
     `haproxy_${side}_http_responses_total{proxy="web",code="${code}"} ${totals[code]}\n`;
   engine.pages.set('proxy:8405/metrics?scope=backend&scope=frontend', () =>
-    [lineOf('frontend', '2xx'), lineOf('frontend', '4xx'), lineOf('backend', '2xx'), lineOf(rejecter, '4xx')].join(
-      '',
-    ),
+    [lineOf('frontend', '2xx'), lineOf('frontend', '4xx'), lineOf('backend', '2xx'), lineOf(rejecter, '4xx')].join(''),
   );
   await expectTexts(fleet, '5m');
   return { fleet, engine, reject: () => (rejectedPerSecond = 1) };

@@ -88,6 +88,23 @@ it('a port that is published at one address is requested only there', () => {
   expect(sitesOf(entry).declarations).toMatchObject([{ name: 'web:6379', addresses: ['192.0.2.5'] }]);
 });
 
+it('a chosen path is requested with its query, which the name of the entrance does not show', () => {
+  const Labels = { 'starling.entrance': '/?uri=/café&pin=1234', caddy: 'a.example' };
+  const Ports = [{ PublicPort: 8080, PrivatePort: 80, Type: 'tcp' }];
+  const entry = { Id: 'a', Names: ['/web'], Labels, ImageID: '', State: 'running', Status: '', Ports };
+  expect(sitesOf(entry).declarations).toMatchObject([
+    { name: 'web:8080/?***', path: '/?uri=/caf%C3%A9&pin=1234' },
+    { name: 'a.example/?***', path: '/?uri=/caf%C3%A9&pin=1234' },
+  ]);
+});
+
+it.each(['?a=1', '/a/..?b', '/?a b', '/?a\r\nHost:x', '/?a#b', `/?${'a'.repeat(200)}`])(
+  'the choice %j is rejected',
+  (choice) => {
+    expect(entrancesOf({ caddy: 'a.example', 'starling.entrance': choice })).toEqual(['a.example: bad-choice']);
+  },
+);
+
 it('the labels that may hold passwords are not kept', () => {
   const Labels = { 'traefik.http.middlewares.auth.basicauth.users': 'me:secret', 'caddy.basicauth.me': 'secret' };
   const entry = { Id: 'a', Names: [], Labels, ImageID: '', State: 'running', Status: '', Ports: [] };

@@ -5,6 +5,7 @@ import { type Declaration, isHostName } from '../../records/entrances/declaratio
 import { maxEntranceNameBytes, type UnwatchedReason } from '../../records/entrances/record.js';
 
 const maxPathLength = 200;
+const plainQuery = /^[\p{L}\p{N}_./~@:,;=+&!$'()*?[\]%-]*$/u;
 /** Nodes request a wildcard host under this label, which tells the readers of an access log who has asked. */
 const inventedLabel = 'starling-check';
 /** Matches the usual ends of a regular expression that also match the empty text, such as `(/|$)(.*)`. */
@@ -53,8 +54,15 @@ export function choiceOf(value: string | undefined): { readonly path?: string; r
   const text = value?.trim() ?? '';
   if (/^(?:true|on|)$/i.test(text)) return {};
   if (/^(?:false|off)$/i.test(text)) return { reason: 'switched-off' };
-  const path = literalPathOf(text);
-  return path === null ? { reason: 'bad-choice' } : { path };
+  const path = literalPathOf(withoutQuery(text));
+  const query = text.slice(withoutQuery(text).length);
+  if (path === null || !plainQuery.test(query) || text.length > maxPathLength) return { reason: 'bad-choice' };
+  return { path: path + query.replaceAll(/[^ -~]+/g, encodeURI) };
+}
+
+/** Returns the part of a chosen path by which routers choose a backend. */
+export function withoutQuery(path: string): string {
+  return path.replace(/\?.*/s, '');
 }
 
 /** Keeps the shortest path to each backend, because a GET of a longer path such as `/cron` or `/logout` may do work. */
@@ -85,11 +93,14 @@ export function withFrontPages<Site extends Pick<Declaration, 'hostName' | 'path
 }
 
 /** Returns a name such as `shop.example/api`. A name ends in a hash if its path is masked or is too long for a record. */
-export function entranceNameOf(site: string, path: string): string {
+export function entranceNameOf(site: string, pathWithQuery: string): string {
+  const path = withoutQuery(pathWithQuery);
   const quoted = quoteSitePath(path);
   // Four digits tell the masked paths of one site apart, and are too few to confirm a guessed secret.
   const suffix = quoted === path ? '' : `~${createHash('sha256').update(path).digest('hex').slice(0, 4)}`;
-  const name = path === '/' ? site : site + quoted + suffix;
+  // A query may hold a token, so neither its text nor its hash is published.
+  const maskedQuery = path === pathWithQuery ? '' : '?***';
+  const name = pathWithQuery === '/' ? site : site + quoted + suffix + maskedQuery;
   if (Buffer.byteLength(name) <= maxEntranceNameBytes) return name;
   const hash = createHash('sha256').update(name).digest('hex').slice(0, 8);
   return `${name.replaceAll(/[^ -~]/g, '_').slice(0, maxEntranceNameBytes - 9)}~${hash}`;

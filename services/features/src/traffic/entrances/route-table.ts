@@ -5,7 +5,7 @@
 import { append } from '../../records/kubernetes/agreement.js';
 import type { ClusterRoute, RouteRule } from '../../platform/kubernetes/routes.js';
 import type { Controller } from './controllers.js';
-import { literalPathOf, requestPathOf, splitPattern } from './names.js';
+import { literalPathOf, requestPathOf, splitPattern, withoutQuery } from './names.js';
 
 /** One rule of a route at one host and listener, with what follows from the other objects. */
 export interface Claim {
@@ -52,7 +52,7 @@ export class RouteTable {
           namespace === own.namespace &&
           controller?.service === own.controller?.service &&
           controller?.listener === own.controller?.listener &&
-          matches(rule, path),
+          matches(rule, withoutQuery(path)),
       )
       .sort((a, b) => rankOf(b) - rankOf(a))[0];
   }
@@ -63,7 +63,8 @@ export class RouteTable {
   }
 
   /** Returns true if a request for this host name and path might reach a backend of another namespace. */
-  isShared(namespace: string, hostName: string, path: string): boolean {
+  isShared(namespace: string, hostName: string, pathWithQuery: string): boolean {
+    const path = withoutQuery(pathWithQuery);
     if (ambiguousPath.test(path)) return true;
     const labels = hostName.split('.');
     const wildcards = labels.slice(1).map((_, index) => ['*', ...labels.slice(index + 1)].join('.'));

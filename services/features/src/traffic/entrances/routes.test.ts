@@ -135,6 +135,7 @@ it.each([
   [{ path: '/*' }, ['shop.example at 10.0.0.1:80']],
   [{ host: '' }, ['front.shop at 10.0.0.1:80']],
   [{ metadata: { annotations: { 'starling.entrance': '/healthz' } } }, ['shop.example/healthz at 10.0.0.1:80']],
+  [{ choice: '/?uri=%2Fnews' }, ['shop.example/?*** at 10.0.0.1:80']],
   [{ port: 81 }, ['shop.example at :, leads to port 81, which the Service shop/web does not have']],
   [{ backend: 'gone' }, ['shop.example at :, leads to the Service shop/gone, which does not exist']],
   [{ path: '/@me', pathType: 'Exact' }, ['shop.example/@me at 10.0.0.1:80']],
@@ -210,6 +211,15 @@ describe('the paths of a host', () => {
       ],
       { choice: '/healthz' },
       ['/healthz web', 'other-choice'],
+    ],
+    [
+      'the query of a chosen path does not decide which backend serves the path',
+      [
+        ['/api', 'api'],
+        ['/', 'web'],
+      ],
+      { choice: '/api?id=1' },
+      ['/api?id=1 api', 'other-choice'],
     ],
     ['a chosen path must match a rule', [['/api', 'api']], { choice: '/healthz' }, ['bad-choice']],
   ])('%s', (_, rules, changes, expected) => {
