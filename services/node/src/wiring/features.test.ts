@@ -22,7 +22,7 @@ async function startList(list: FeatureList, rig = new CoreRig()) {
   const revoked = new RevocationFilter();
   revoked.onChange((ids) => rig.feed({ type: 'revocations-changed', revoked: ids }));
   const base = { ...contextOf(), settings: { cluster: 'starling', telemetry: {} }, identity: { nodeId: rig.key.id } };
-  const dependencies = { engine: rig.engine, revoked, certificates: {} };
+  const dependencies = { member: { engine: rig.engine, revoked }, certificates: {} };
   const running = new RunningFeatures();
   const evaluated: RunningFeature[] = [];
   const evaluator = { add: (feature: RunningFeature, index: number) => void evaluated.splice(index, 0, feature) };
