@@ -262,3 +262,16 @@ it('a host that joins with an upgrade gets the uptime from before, at the pace o
   await fleet.run('30s');
   for (const { name } of fleet.machines) expect((await unobservedSeconds(name)) - before, name).toBeLessThan(15);
 });
+
+it('the host keeps requesting a site that serves only some seconds after its pods have returned', async () => {
+  const { west, fleet } = await watchCluster(consent, undefined, 2);
+  for (const machine of west.machines) machine.cutPower();
+  await fleet.run('90s');
+  const refusal = { outcome: 'refused', status: 0, durationMs: 1, certificate: null } as const;
+  const servesFromMs = fleet.nowMs + 8_000;
+  fleet.network.publicServers.unshift(() => (fleet.nowMs < servesFromMs ? refusal : undefined));
+  for (const machine of west.machines) machine.boot('2s');
+  await fleet.run('20s');
+  const requests = fleet.probes.filter(({ from, request }) => from === 'vps' && request.target.host === 'shop.test');
+  expect(requests.at(-1)?.atMs).toBeGreaterThanOrEqual(servesFromMs);
+});

@@ -8,6 +8,7 @@
  * this node.
  */
 import { groupBy } from '@starling/contract';
+import { BoundedMap } from '@starling/gossip';
 import { noteBlindSpot } from '../../core/blind-spots.js';
 import type { FeatureContext } from '../../core/feature.js';
 import { nodeById } from '../../core/find-node.js';
@@ -43,8 +44,8 @@ export class PublicSites {
   readonly #options: PublicSitesOptions;
   /** The requested sites, by the names of their checks. */
   #sites: ReadonlyMap<string, PublicSite> = new Map();
-  /** Whether each name has ever worked from this node. A name that has not been requested yet is absent. */
-  readonly #hasWorked = new Map<string, boolean>();
+  /** Whether each requested name has ever worked from this node. A name stays, since it is unlisted while its pods return. */
+  readonly #hasWorked = new BoundedMap<string, boolean>(4 * maxPublicSites);
 
   constructor(options: PublicSitesOptions) {
     this.#options = options;
@@ -71,7 +72,6 @@ export class PublicSites {
     const previous = this.#sites;
     const candidates = this.#candidates(currentViewOf(this.#options.network));
     this.#sites = new Map(candidates.slice(0, maxPublicSites).map((site) => [site.check.name, site]));
-    for (const name of previous.keys()) if (!this.#sites.has(name)) this.#hasWorked.delete(name);
     const limit = candidates.length > maxPublicSites ? `a node requests at most ${maxPublicSites}` : null;
     noteBlindSpot(this.#options, 'further public names', limit, 'limit');
     this.#noteSilentNames();
@@ -89,7 +89,7 @@ export class PublicSites {
     const hasPassed =
       answer.outcome === 'passed' || (answer.outcome === 'wrong-status' && isUsual(answer.status, usual));
     const hasWorked = hasPassed || this.#hasWorked.get(name) === true;
-    if (this.#sites.has(name)) this.#hasWorked.set(name, hasWorked);
+    this.#hasWorked.set(name, hasWorked);
     if (!hasWorked) return noResult;
     return hasPassed ? { ...answer, outcome: 'passed' } : answer;
   }
