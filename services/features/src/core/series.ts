@@ -78,3 +78,7 @@ export interface StoredSeries {
   /** Returns the series of a metric of which this node keeps a past, including the series that have ended. */
   readonly storedSeries: (metric: string) => readonly SeriesMetric[];
 }
+
+export function gauge(name: string, attributes: MetricDefinition['attributes']): MetricDefinition {
+  return { name, attributes, unit: '', type: 'gauge', exponent: 0 };
+}

@@ -254,8 +254,8 @@ export function formatShare(share: number): string {
   return `${Number(percent.toPrecision(percent < 1 ? 1 : 2))} %`;
 }
 
-export function formatMean(meanMs: number): string {
-  return meanMs < 1_000 ? `${Math.round(meanMs)} ms` : `${(meanMs / 1_000).toFixed(1)} s`;
+export function formatMs(durationMs: number): string {
+  return durationMs < 1_000 ? `${Math.round(durationMs)} ms` : `${(durationMs / 1_000).toFixed(1)} s`;
 }
 
 export function sumOf<Item>(items: readonly Item[], valueOf: (item: Item) => number): number {
@@ -278,7 +278,7 @@ export function reportRequests(site: string, view: FinderView): Pick<CheckInfo, 
   const parts = [
     `${rate} ${rate === '1' ? 'request' : 'requests'} a minute${sharedWith.length === 0 ? '' : ' with other sites'}`,
     ...(failedRatio === null ? [] : [`${formatShare(failedRatio)} fail`]),
-    ...(meanMs === null ? [] : [`${formatMean(meanMs)} on average`]),
+    ...(meanMs === null ? [] : [`${formatMs(meanMs)} on average`]),
   ];
   return {
     requests: {

@@ -7,6 +7,7 @@
  *     partial     a minority keeps failing, although the other places have had time to probe again
  *     slow        attempts take many times as long as usual, from a majority of the places
  */
+import { formatMs } from '../../records/request-counts.js';
 import { median } from './attempts.js';
 import { goodQuality, type Quality } from './quality.js';
 
@@ -119,8 +120,4 @@ export function reportDegradation(
     text: formatMs(typicalMs) + comparison,
     evidence: { value: typicalMs / 1_000, usualSeconds: usualMs / 1_000 },
   };
-}
-
-function formatMs(durationMs: number): string {
-  return durationMs < 1_000 ? `${Math.round(durationMs)} ms` : `${(durationMs / 1_000).toFixed(1)} s`;
 }

@@ -2,8 +2,8 @@
  * Reports the failed systemd units. A stop that somebody asked for and a command under `systemd-run` are no failures. Units that
  * also fail on healthy machines have a metric of their own, whose rule sends no notification.
  */
-import type { MetricDefinition } from '@starling/gossip';
 import type { Reading } from '../../core/feature.js';
+import { gauge } from '../../core/series.js';
 import { endingOfUnit } from '../../platform/machine/endings.js';
 import type { Systemd, UnitProperties, Units } from '../../platform/machine/systemd.js';
 import { publicUnitName, purposeOf } from '../../platform/machine/unit-names.js';
@@ -90,8 +90,4 @@ export class FailedUnits {
  */
 export function unmeasuredReading(source: string, reason: string): Reading {
   return { metric: gauge('starling.source.unmeasured', { kind: 'collector', source, reason }), value: 1 };
-}
-
-function gauge(name: string, attributes: MetricDefinition['attributes']): MetricDefinition {
-  return { name, attributes, unit: '', type: 'gauge', exponent: 0 };
 }

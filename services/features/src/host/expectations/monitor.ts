@@ -5,6 +5,7 @@
 import { metricId, type MetricDefinition } from '@starling/gossip';
 import { ifUnread } from '../../platform/machine/errors.js';
 import type { Reading } from '../../core/feature.js';
+import { gauge } from '../../core/series.js';
 import { isContainerRuntime } from '../../platform/machine/port-owners.js';
 import { publicUnitName } from '../../platform/machine/unit-names.js';
 import { portFaults } from '../../records/served-ports.js';
@@ -293,8 +294,4 @@ function readingOfLoop({ unit: name, count, result }: RestartLoop): Reading {
   if (result === ambiguousResult) return { metric: gauge('starling.systemd.unit_cycling', { unit }), value: 1 };
   const reason = `${count} restarts${result === '' ? '' : `, last result: ${result}`}`;
   return { metric: gauge('starling.systemd.unit_restarting', { unit }), value: 1, reason };
-}
-
-function gauge(name: string, attributes: MetricDefinition['attributes']): MetricDefinition {
-  return { name, attributes, unit: '', type: 'gauge', exponent: 0 };
 }

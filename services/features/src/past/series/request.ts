@@ -1,5 +1,5 @@
 /** Turns the parameters of a request to the API into a question, or rejects them with the reason. */
-import { dayMs, eachSeries, ProblemError, replicaLabel, type RouteHandlers } from '@starling/contract';
+import { dayMs, eachSeries, rejectRequest as reject, replicaLabel, type RouteHandlers } from '@starling/contract';
 import { encodeUtf8, limits } from '@starling/gossip/format';
 import { readQueryTime } from '../../core/query-time.js';
 import { type LabelCondition, readFilter, splitMetricId } from './label-filter.js';
@@ -27,10 +27,6 @@ const settleMs = 25_000;
 const listBytes = { network: 1_000_000, min: 4_000 } as const;
 /** The room that the second round of a question needs for the hashes of its lines. */
 const chosenBytes = 5 * questionLimits.lines;
-
-function reject(detail: string): never {
-  throw new ProblemError('malformed-request', detail);
-}
 
 function readCount(name: string, text: string | undefined, fallback: number, max: number): number {
   if (text === undefined) return fallback;

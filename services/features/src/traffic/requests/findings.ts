@@ -12,7 +12,7 @@ import { isFailing } from '../../records/entrances/record.js';
 import {
   type Alarm,
   countersBySite,
-  formatMean,
+  formatMs,
   formatShare,
   type PlacedCounter,
   placedCounters,
@@ -119,7 +119,7 @@ function wordsOf(
 ): { text: string; detail: string } {
   const { sign } = raised;
   if (sign === 'slow' && slowAfterMs === 0) {
-    const mean = `${formatMean(meanMs)} on average`;
+    const mean = `${formatMs(meanMs)} on average`;
     return { text: `the requests to ${name} take ${mean}`, detail: mean };
   }
   const share = formatShare(requests === 0 ? 0 : bad / requests);
