@@ -15,13 +15,15 @@ import {
   noDetails,
   withinRecordLimits,
 } from '../../records/kubernetes/declared-change.js';
-import { reasonOfChange } from '../../records/kubernetes/report-texts.js';
+import { firstBackendField, reasonOfChange } from '../../records/kubernetes/report-texts.js';
 import { fact, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
 
 /** A changed ConfigMap is reported for at most this many of the workloads that read it. */
 const maxReaders = 5;
 /** The status of a workload may still look complete for this long after a change of its template. */
 const statusLagMs = 6_000;
+/** An Ingress that appears this long after its last write has only become visible, as after the start of a watcher. */
+const maxNewAgeMs = 60_000;
 
 export class DeclaredChanges {
   /** The Services, Ingresses and ConfigMaps of the previous round, by their kinds and names. */
@@ -43,20 +45,27 @@ export class DeclaredChanges {
     return [...reports, fact(name, 'settled', '', nowMs)];
   }
 
-  /** Returns the reports about the other objects that have changed or have been deleted since the previous round. */
+  /** Returns the reports about the other objects that were changed, deleted or (Ingresses only) created since the previous round. */
   ofObjects(objects: readonly DeclaredObject[], workloads: readonly ClusterWorkload[], atMs: number): WorkloadReport[] {
     const previous = this.#objects;
     this.#objects = new Map(objects.map((object) => [`${object.kind} ${object.name}`, object]));
     for (const name of this.#rollouts.keys())
       if (!workloads.some((workload) => workload.name === name)) this.#rollouts.delete(name);
-    return [...previous].flatMap(([key, before]) => {
-      const after = this.#objects.get(key);
-      const change = after === before ? null : compareObjects(before, after);
-      if (change === null) return [];
-      const names = before.kind === 'ConfigMap' ? readersOf(before.name, workloads) : [before.name];
+    return [...new Map([...this.#objects, ...previous])].flatMap(([key, object]) => {
+      const change = previous.has(key) ? compareObjects(object, this.#objects.get(key)) : creationOf(object, atMs);
+      if (change === null || previous.size === 0) return [];
+      const names = object.kind === 'ConfigMap' ? readersOf(object.name, workloads) : [object.name];
       return names.map((name) => reportOfChange(name, change, atMs));
     });
   }
+}
+
+/** A new Ingress can take a path away from a working site. The fields of an Ingress begin with its first backend. */
+function creationOf({ kind, declaration }: DeclaredObject, atMs: number): ChangeFacts | null {
+  if (kind !== 'Ingress' || atMs - declaration.managedAtMs >= maxNewAgeMs) return null;
+  const fields = [fieldChangeOf(firstBackendField, '', undefined, Object.values(declaration.fields)[0])];
+  const origin = originOf({ ...declaration, managedAtMs: 0 }, declaration);
+  return { ...noDetails, ...origin, type: 'reconfigured', kind, fields };
 }
 
 function reportOfChange(name: string, change: ChangeFacts, atMs: number): WorkloadReport {
@@ -89,6 +98,7 @@ function compareWorkloads(earlier: ClusterWorkload, present: ClusterWorkload): C
 }
 
 function compareObjects(earlier: DeclaredObject, present: DeclaredObject | undefined): ChangeFacts | null {
+  if (present === earlier) return null;
   const { kind, name, declaration } = earlier;
   const change = { ...noDetails, type: 'reconfigured', kind } as const;
   if (present === undefined)
@@ -148,7 +158,7 @@ function imageFieldOf(container: string): string {
 }
 
 /** A value that begins with `#` is the hash of a possible secret, and must not leave this node. */
-function fieldChangeOf(field: string, container: string, former?: string, present?: string): FieldChange {
+export function fieldChangeOf(field: string, container: string, former?: string, present?: string): FieldChange {
   const isHidden = [former, present].some((value) => value?.startsWith('#') === true);
   const from = isHidden ? '' : (former ?? '');
   const to = isHidden ? '' : (present ?? '');

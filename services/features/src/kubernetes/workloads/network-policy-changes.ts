@@ -2,7 +2,7 @@
  * Runs on the elected watchers: reports each NetworkPolicy that was created, edited or deleted. A report has no way back.
  * Policies add up, so deleting a policy may open a whole namespace, or may cut off the pods that the policy admits.
  */
-import { hasMaskedAddress, withoutAddresses } from '../../platform/foreign-text/addresses.js';
+import { withoutAddresses } from '../../platform/foreign-text/addresses.js';
 import type { ClusterWorkload, WorkloadSnapshot } from '../../platform/kubernetes/cluster.js';
 import {
   type ClusterNetworkPolicy,
@@ -13,6 +13,7 @@ import {
 import { type ChangeFacts, type FieldChange, noDetails } from '../../records/kubernetes/declared-change.js';
 import { reasonOfChange } from '../../records/kubernetes/report-texts.js';
 import { fact, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
+import { fieldChangeOf } from './declared-changes.js';
 
 /** An older policy that appears has only become visible, as when a right returns. The clocks of the machines differ. */
 const maxNewAgeMs = 10 * 60_000;
@@ -73,9 +74,7 @@ function compare(
 }
 
 function differenceOf(field: string, from: string | undefined, to: string): FieldChange[] {
-  if (from === to) return [];
-  const edit = from === undefined ? 'added' : 'replaced';
-  return [{ field, container: '', edit, from: from ?? '', to, isMasked: hasMaskedAddress(`${from} ${to}`) }];
+  return from === to ? [] : [fieldChangeOf(field, '', from, to)];
 }
 
 function differenceOfTraffic(field: string, before: TrafficRules | undefined, after: TrafficRules): FieldChange[] {

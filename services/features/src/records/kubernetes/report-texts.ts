@@ -18,6 +18,7 @@ export const onlyPodIsNotReady = 'its only pod is not ready';
 export const scaledToZero = 'was scaled to zero';
 export const unreachablePods = 'up according to Kubernetes, but its pods are unreachable';
 export const unendingRun = 'a run does not end';
+export const firstBackendField = 'its first backend';
 export const deletedText = 'it was deleted';
 
 export const obstacleTexts: Readonly<Record<ReportedObstacle, string>> = {
@@ -67,9 +68,9 @@ function headOf({ type, kind, undo, argument, manager }: ChangeFacts): string {
   return `${parts.join('|')}|`;
 }
 
-/** Only a NetworkPolicy is reported when it is created. Its fields always have a value, so only a new policy adds any. */
+/** The fields of a NetworkPolicy always have a value, so only a new policy adds any. Only a new Ingress names its first backend. */
 export function isCreation({ kind, fields }: ChangeFacts): boolean {
-  return kind === 'NetworkPolicy' && fields[0]?.edit === 'added';
+  return (kind === 'NetworkPolicy' && fields[0]?.edit === 'added') || fields[0]?.field === firstBackendField;
 }
 
 /** Returns the details of a change, such as `the image of php went from blog:1 to blog:2`. */
