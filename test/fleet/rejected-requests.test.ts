@@ -10,7 +10,7 @@ import { controller } from './rig/ingress.js';
 import { application, nginx } from './rig/layouts.js';
 import type { Machine } from './rig/machine.js';
 import { countRequests, type SiteTraffic } from './rig/router.js';
-import type { Duration } from './rig/time.js';
+import { type Duration, epochMs } from './rig/time.js';
 
 const settings = { STARLING_ENTRANCES: 'notify', STARLING_LOGS: 'true' };
 
@@ -23,7 +23,7 @@ function risesIn(fleet: Fleet): Finding[] {
   return fleet.findings().filter(({ cause }) => cause === 'requests-rejected');
 }
 
-async function startHost() {
+async function startHost(warmUp: Duration = '5m') {
   const visitors: SiteTraffic = { perSecond: 2 };
   const prepare = (machine: Machine): void => void countRequests(machine, 'nginx', { 'shop.example': visitors });
   const services = [
@@ -33,7 +33,7 @@ async function startHost() {
   const fleet = await Fleet.start({
     machines: [{ name: 'web-1', isSender: true, services, prepare }],
     settings,
-    warmUp: '5m',
+    warmUp,
   });
   const web = fleet.machine('web-1');
   const shop = web.service('shop');
@@ -63,6 +63,15 @@ it('a release that rejects visitors is one warning with its way back, and 404s w
   await expectTexts(fleet, '3m');
   release({ brokenShare: 0 });
   await expectTexts(fleet, '3m', /^Resolved: requests to shop\.example on web-1 get their usual answers again/);
+});
+
+it.each([
+  ['a minute', '1m'],
+  ['long', '5m'],
+] as const)('a release %s after the installation that rejects 7 of 100 requests is a warning', async (_, warmUp) => {
+  const { fleet, release } = await startHost(warmUp);
+  release({ brokenShare: 0.07, brokenStatus: 413 });
+  await expectTexts(fleet, '6m', /^Warning: requests to shop\.example on web-1 are rejected: \d(\.\d)? % /);
 });
 
 it('a rise starts the scan that finds an edited file of the router', async () => {
@@ -143,6 +152,55 @@ it('an edited Ingress after which the controller redirects visitors by itself is
     cluster.fleet,
     '4m',
     /^Warning: requests to the router .* redirected[^]*Ingress shop\/web was changed/,
+  );
+});
+
+/** Gives a path of the working site to a new Ingress, whose backend answers the probes with a status. */
+async function addIngressForPath(cluster: MadeUpCluster, status: number): Promise<void> {
+  cluster.deploy('shop/handbook', 1, { calls: [] });
+  await cluster.fleet.run('20s');
+  const createdAtMs = epochMs + cluster.fleet.nowMs;
+  cluster.ingress.sites.set('shop.example/notes', { service: 'shop/handbook', annotations: {}, createdAtMs, status });
+}
+
+it.each([0.6, 8])(
+  'a new Ingress that rejects %d visitors a second of a working site is a warning',
+  async (perSecond) => {
+    const { cluster } = await startCluster();
+    await addIngressForPath(cluster, 404);
+    ControllerCounts.of(cluster).addVisitors('shop.example/notes', { perSecond, brokenShare: 1, brokenStatus: 404 });
+    await expectTexts(
+      cluster.fleet,
+      '5m',
+      /^Warning: requests to shop\.example\/notes are rejected: 100 % [^]*Ingress shop\/handbook was created by kubectl-create: its first backend is handbook:http/,
+    );
+  },
+);
+
+it.each([
+  ['serves its visitors', { perSecond: 2 }],
+  ['rejects no more requests than its probes make', { perSecond: 0.07, brokenShare: 1, brokenStatus: 404 }],
+])('a new Ingress for a path that %s is no rise', async (_, traffic) => {
+  const { cluster } = await startCluster();
+  await addIngressForPath(cluster, 404);
+  ControllerCounts.of(cluster).addVisitors('shop.example/notes', traffic);
+  await expectTexts(cluster.fleet, '5m');
+  expect(risesIn(cluster.fleet)).toEqual([]);
+});
+
+it('with Compose, a switch to an idle backend that rejects visitors is a warning', async () => {
+  const { fleet, engine } = await startCompose('backend');
+  fleet.machine('nas').editFile('/srv/proxy/haproxy.cfg');
+  const page = 'proxy:8405/metrics?scope=backend&scope=frontend';
+  const switchedAtMs = fleet.nowMs;
+  const blue = engine.pages.get(page)?.('proxy') ?? '';
+  const green = (code: string, perSecond: number): string =>
+    `haproxy_backend_http_responses_total{proxy="green",code="${code}"} ${perSecond * Math.floor((fleet.nowMs - switchedAtMs) / 1_000)}\n`;
+  engine.pages.set(page, () => blue + green('2xx', 3) + green('4xx', 1));
+  await expectTexts(
+    fleet,
+    '4m',
+    /^Warning: requests to shop\/green on nas are rejected: 25 % [^]*haproxy\.cfg was changed/,
   );
 });
 

@@ -37,6 +37,8 @@ export interface Site {
   choice?: string;
   /** Further annotations. Only an Ingress that has this field reports its changes. */
   annotations?: Record<string, string>;
+  /** The Unix time of the creation, which only an Ingress with `annotations` reports. */
+  createdAtMs?: number;
   hasTls?: boolean;
   /** False for a route that its controller rejects, as a Gateway may reject an HTTPRoute. */
   isAccepted?: boolean;
@@ -47,7 +49,7 @@ export interface Site {
 }
 
 export class MadeUpIngress {
-  /** By host name. */
+  /** By host name, which may be followed by a path. */
   readonly sites = new Map<string, Site>();
   /** When the certificate of all sites with TLS expires. It is valid for 90 days. */
   certificateEndMs = epochMs + toMs('31d');
@@ -89,9 +91,12 @@ export class MadeUpIngress {
   }
 
   declaredObjects(): DeclaredObject[] {
-    return [...this.sites.values()].flatMap(({ service, annotations }) => {
+    return [...this.sites.values()].flatMap(({ service, annotations, createdAtMs = 0 }) => {
+      if (annotations === undefined) return [];
       const [namespace = '', name = ''] = service.split('/');
-      return annotations === undefined ? [] : declaredIngress({ metadata: { namespace, name, annotations } });
+      const managedFields = [{ manager: 'kubectl-create', time: new Date(createdAtMs) }];
+      const metadata = { namespace, name, annotations, managedFields };
+      return declaredIngress({ metadata, spec: { defaultBackend: { service: { name, port: { name: 'http' } } } } });
     });
   }
 
@@ -155,7 +160,8 @@ export class MadeUpIngress {
     if (this.timeoutShare > 0 && this.#cluster.fleet.random() < this.timeoutShare)
       return { outcome: 'response-timeout', status: 0, durationMs: timeoutMs, certificate: null };
     const host = headers?.['host'] ?? '';
-    const site = this.sites.get(host) ?? this.sites.get(host.replace(/^[^.]+/, '*'));
+    const site =
+      this.sites.get(host + target.path) ?? this.sites.get(host) ?? this.sites.get(host.replace(/^[^.]+/, '*'));
     if (this.#cutsOffRouter(site?.service ?? ''))
       return { outcome: 'response-timeout', status: 0, durationMs: timeoutMs, certificate: null };
     const status = this.#statusOf(site, serves);
@@ -181,7 +187,9 @@ export class MadeUpIngress {
   }
 }
 
-function routeOf(host: string, site: Site): ClusterRoute {
+function routeOf(address: string, site: Site): ClusterRoute {
+  const [host = '', ...segments] = address.split('/');
+  const path = `/${segments.join('/')}`;
   const { service, port = 'http', choice, hasTls, isAccepted } = site;
   const [namespace = '', name = ''] = service.split('/');
   if (site.isIngressRoute === true) {
@@ -196,8 +204,6 @@ function routeOf(host: string, site: Site): ClusterRoute {
     ...(isAccepted !== undefined && { isAccepted }),
     ...(site.isBehindBalancer === true && { addresses: ['balancer.test'] }),
     tlsHosts: hasTls === true ? [host] : [],
-    rules: [
-      { host, path: '/', service, port, counterNames: counterNamesOfIngress({ namespace, name }, { name, port }) },
-    ],
+    rules: [{ host, path, service, port, counterNames: counterNamesOfIngress({ namespace, name }, { name, port }) }],
   };
 }

@@ -13,6 +13,7 @@ import {
   withoutRun,
   withStep,
 } from './evidence.js';
+import { probesOfSite } from './own-failures.js';
 import { endShownMs, type RejectionMemory, RejectionWatch } from './rejection-watch.js';
 import { SteadyRate } from './steady-rate.js';
 import { SuccessWatch } from './successes.js';
@@ -186,8 +187,10 @@ export class CounterJudge {
     if (isClosed && !hadAlarm) {
       for (const sign of signs) this.#evidence[sign] = withoutRun(this.#evidence[sign]);
     } else this.#evaluate({ ...step, isClosed }, hadAlarm);
-    const isFailing = step.isProbeFailing || isClosed || this.#evidence.failed.isOpen;
-    this.rejections.step(counts, this.#countedAtMs, isFailing);
+    // A probe that has never worked sends no message, so only a rise can tell that a new route rejects a site's visitors.
+    const needsRise = step.isUnproven === true && step.isClosed !== true && this.rejections.usualShares !== undefined;
+    const isFailing = (!needsRise && (step.isProbeFailing || isClosed)) || this.#evidence.failed.isOpen;
+    this.rejections.step(counts, this.#countedAtMs, isFailing, needsRise ? probesOfSite : 1);
   }
 
   #evaluate(step: JudgedStep, hadAlarm: boolean): void {

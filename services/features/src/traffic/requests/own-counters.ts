@@ -105,6 +105,7 @@ export class OwnCounters {
       const judge = known?.judge ?? (inherited ? CounterJudge.inheriting(inherited.usual) : new CounterJudge());
       if (inherited !== undefined) judge.rejections.inherit(inherited.usual);
       const { name, sites } = known !== undefined && keepsSites(known, attribution, step.sites) ? known : attribution;
+      this.#inheritFromSite(judge, known, sites, step.nowMs);
       const isHeld = mustHold(router, counter, sites);
       if (isHeld) this.heldNames.push(name);
       judge.step({
@@ -133,6 +134,16 @@ export class OwnCounters {
         this.#counters.delete(key);
         this.#stepsWithoutSites.delete(key);
       }
+  }
+
+  /** A new or idle backend, or the route of a new path, takes over the visitors of a site, and must not learn a fault as usual. */
+  #inheritFromSite(judge: CounterJudge, known: OwnCounter | undefined, sites: readonly string[], nowMs: number): void {
+    const isNew = judge.totals.requests === 0 || known?.sites.length === 0;
+    if (!isNew || sites.length === 0 || judge.rejections.usualShares !== undefined) return;
+    const isTakenOver = (former: string): boolean => sites.some((site) => `${site}/`.startsWith(`${former}/`));
+    const judges = this.all.flatMap((other) => (other.sites.some(isTakenOver) ? other.judge : []));
+    const [busiest] = judges.sort((a, b) => b.totals.requests - a.totals.requests);
+    if (busiest?.describe(nowMs).state !== 'learning') judge.rejections.inherit(busiest?.rejections.usualShares ?? {});
   }
 
   #hasUncountedSite(router: Router, { sites, others }: CountingStep): boolean {

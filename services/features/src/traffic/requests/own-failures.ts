@@ -16,7 +16,7 @@ interface Backend {
 
 const margin = 2;
 /** The most probes that a failing site gets in one step. */
-const probesOfSite = 5;
+export const probesOfSite = 5;
 /** A site may have been closed before this node's start, so the errors of the first steps stand for that site's visitors. */
 const firstSteps = 10;
 const peakDecay = 1 - stepMs / 86_400_000;

@@ -26,8 +26,8 @@ export interface RejectionMemory extends Readonly<Record<RiseSign, EvidenceState
   readonly calmSinceMs: number;
 }
 
-/** The lowest usual share. A rise then begins at about 7 %. */
-const floor = 0.02;
+/** The lowest usual share. A rise then begins at about 2 %. */
+const floor = 0.005;
 /** No share is plainly bad, because a site may serve only redirects. So a counter first learns from this many requests. */
 const learningRequests = 100;
 /** The restart of a release may fail a probe for this many steps, and must not hide when the rise began. */
@@ -79,7 +79,7 @@ export class RejectionWatch {
   }
 
   /** @param isFailing true while a probe or an alarm reports a fault of the site, to which a rise would add nothing */
-  step(counts: Counts, endMs: number, isFailing: boolean): void {
+  step(counts: Counts, endMs: number, isFailing: boolean, probeCount: number): void {
     const before = this.openRise;
     const isAccepted = before !== undefined && endMs - before.sinceMs >= riseAcceptedAfterMs;
     this.#failingSteps = isFailing ? this.#failingSteps + 1 : 0;
@@ -88,7 +88,7 @@ export class RejectionWatch {
       this.#evidence[sign] =
         isAccepted && known.isOpen
           ? withLearned(noEvidence, known.run)
-          : this.#next(known, tallyOf(sign, counts, endMs));
+          : this.#next(known, tallyOf(sign, counts, endMs, probeCount));
     }
     if (this.openRise !== undefined) return;
     if (before !== undefined)
@@ -109,10 +109,10 @@ function isLearning({ isOpen, usual }: EvidenceState): boolean {
   return !isOpen && usual.requests < learningRequests;
 }
 
-function tallyOf(sign: RiseSign, counts: Counts, endMs: number): EvidenceStep {
+function tallyOf(sign: RiseSign, counts: Counts, endMs: number, probeCount: number): EvidenceStep {
   const { requests, rejected, scanned, redirected = 0, ownRejected = 0, ownRedirected = 0, failedAgain } = counts;
   const [ofBackends, ofRouter] = sign === 'rejected' ? [rejected - scanned, ownRejected] : [redirected, ownRedirected];
-  // Metrics include Starling's own probe. The sites that do not serve explain a router's own answers (own-failures.ts).
-  const excused = 1 + Math.min(ofRouter, failedAgain);
+  // Metrics include Starling's own probes. The sites that do not serve explain a router's own answers (own-failures.ts).
+  const excused = probeCount + Math.min(ofRouter, failedAgain);
   return { requests: requests - scanned, bad: ofBackends + ofRouter, excused, endMs };
 }
