@@ -1,5 +1,6 @@
 /** Findings in the words of page, terminal and messages. */
 import { describeChangesBefore } from './change-text.js';
+import { groupBy } from './group-by.js';
 import { describeIncidentSentence } from './leads.js';
 import { describePerson, describeRequester, withSigner } from './person.js';
 import { printable } from './printable.js';
@@ -73,13 +74,7 @@ function compareKeys(a: SortKey, b: SortKey): number {
 
 /** Findings of one cause, worst first. */
 export function groupByCause(findings: readonly Finding[]): (readonly [Finding, ...Finding[]])[] {
-  const groups = new Map<string, [Finding, ...Finding[]]>();
-  for (const finding of findings) {
-    const group = groups.get(finding.cause);
-    if (group === undefined) groups.set(finding.cause, [finding]);
-    else group.push(finding);
-  }
-  return [...groups.values()];
+  return [...groupBy(findings, ({ cause }) => cause).values()];
 }
 
 /** Returns findings of one cause and their changes in one line, for a place without rows. `now` is ISO 8601. */

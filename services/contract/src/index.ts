@@ -16,7 +16,7 @@ export { learningSeconds } from './learning.js';
 export * from './first-command.js';
 export * from './gap-reasons.js';
 export * from './printed-commands.js';
-export { groupBy, inTurns } from './group-by.js';
+export { groupBy, groupByEach, inTurns } from './group-by.js';
 export * from './headers.js';
 export * from './host-names.js';
 export { mainMetrics } from './main-metrics.js';

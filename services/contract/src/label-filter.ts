@@ -1,4 +1,5 @@
 /** Reads a filter of labels, such as `service=shop/*,state="a,b"`, for the nodes, the command line and the web UI. */
+import { parseJson } from './parse-json.js';
 
 export interface LabelCondition {
   readonly label: string;
@@ -20,8 +21,9 @@ export function readFilter(text: string): ReadFilter {
     const given = written.trim();
     const isQuoted = given.startsWith('"');
     const isPrefix = !isQuoted && given.endsWith('*');
-    const value = isQuoted ? unquote(given) : given.slice(0, isPrefix ? -1 : undefined);
-    if (label === undefined || value === null) return { ok: false, reason: `expected label=value, but found ${rest}` };
+    const value = isQuoted ? parseJson(given) : given.slice(0, isPrefix ? -1 : undefined);
+    if (label === undefined || typeof value !== 'string')
+      return { ok: false, reason: `expected label=value, but found ${rest}` };
     conditions.push({ label, value, isPrefix });
   }
   return { ok: true, value: conditions };
@@ -30,14 +32,6 @@ export function readFilter(text: string): ReadFilter {
 /** Returns the filter that selects the series in which the label has one of these values. */
 export function filterOf(label: string, values: readonly string[]): string {
   return [...new Set(values)].map((value) => `${label}=${JSON.stringify(value)}`).join(',');
-}
-
-function unquote(text: string): string | null {
-  try {
-    return JSON.parse(text) as string;
-  } catch {
-    return null;
-  }
 }
 
 /** Splits an id such as `system.disk.io{disk.io.direction="read"}` into the name and the text between the braces. */

@@ -1,5 +1,5 @@
 /** Reconstructs the findings of a past moment from the incident log. */
-import { type Finding, sortFindings } from '@starling/contract';
+import { type Finding, groupByEach, sortFindings } from '@starling/contract';
 import { finderViewOf, type NetworkSnapshot, withText } from './core/finder.js';
 import { mergeLostPlaces } from './members/presence/lost-places.js';
 import { findingsOf } from './status-findings.js';
@@ -14,9 +14,7 @@ export function pastFindings(past: NetworkSnapshot, incidents: readonly LoggedIn
   const atMs = Date.parse(past.asOf.time);
   const open = incidents.filter((incident) => incident.startMs <= atMs && atMs < endOf(incident));
   const byKey = new Map(open.map((incident) => [incident.finding.key, findingAt(incident, atMs)]));
-  const byNode = new Map<string, Finding[]>();
-  for (const finding of byKey.values())
-    for (const node of finding.subject.nodes) byNode.set(node, [...(byNode.get(node) ?? []), finding]);
+  const byNode = groupByEach(byKey.values(), ({ subject }) => subject.nodes);
   const isObserved = (finding: Finding): boolean =>
     finding.subject.nodes.some((node) => byNode.get(node)?.some((observed) => isSameProblem(observed, finding)));
   const recorded = mergeLostPlaces(findingsOf(past), finderViewOf(past));

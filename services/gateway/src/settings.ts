@@ -2,7 +2,6 @@ import { isIP } from 'node:net';
 import { hostName } from '@starling/contract';
 import type { Result } from '@starling/gossip/format';
 import {
-  type HostPort,
   type LogOptions,
   requiredSetting,
   readClusterName,
@@ -21,30 +20,14 @@ import { type ProxySettings, readAddressRanges } from './people.js';
 import { allNodes } from './target-discovery.js';
 import { type TargetSettings, parseTargets } from './target-list.js';
 
-export interface GatewaySettings extends ProxySettings {
-  readonly cluster: string;
-  readonly listen: HostPort;
-  readonly metricsListen: HostPort;
-  /** At least one; the first is the designated one. */
-  readonly targets: ConfiguredTargets;
-  /** File with additional targets. */
-  readonly targetsFile: string | null;
-  /** File that keeps the last good addresses of the targets. */
-  readonly addressFile: string | null;
-  /** Allowed host names besides the loopback names; `*.example.com` allows every name below example.com. */
-  readonly allowedHosts: readonly string[];
-  /** A line for the page. */
-  readonly hint?: string | null;
-  /** A line that the page always shows. */
-  readonly warning?: string | null;
-  /** The Unix socket of the policy editor. */
-  readonly policyEditor?: string | null;
+type Values = ValidSettingValues<typeof gatewaySettingDefinitions>;
+type OptionalValues = Partial<Pick<Values, 'hint' | 'warning' | 'policyEditor'>> & ProxySettings;
+type RequiredValues = Omit<Values, keyof OptionalValues | 'installation' | 'logLevel' | 'logFormat'>;
+
+/** `gatewaySettingDefinitions` describes each setting. */
+export interface GatewaySettings extends RequiredValues, OptionalValues {
   /** The sign-in dialog shows the commands of this kind of installation. */
   readonly installation?: 'host' | 'compose' | 'kubernetes';
-  readonly tokenFile: string | null;
-  readonly tokenScope: 'write' | 'remote' | 'all';
-  readonly certificateDir: string;
-  readonly trustDir: string;
   readonly log: LogOptions;
 }
 
@@ -171,7 +154,7 @@ export function readGatewaySettings(
   if (errors.length === 0 && (values.userHeader === null) !== (values.trustedProxies?.length === 0))
     errors.push('STARLING_GATEWAY_USER_HEADER and STARLING_GATEWAY_TRUSTED_PROXIES work only together');
   if (errors.length > 0) throw new SettingsError(errors);
-  const { logLevel, logFormat, ...settings } = values as ValidSettingValues<typeof gatewaySettingDefinitions>;
+  const { logLevel, logFormat, ...settings } = values as Values;
   const installation = environment['KUBERNETES_SERVICE_HOST'] ? 'kubernetes' : settings.installation;
   return Object.freeze({ ...settings, installation, log: { level: logLevel, format: logFormat } });
 }

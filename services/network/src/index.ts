@@ -6,7 +6,7 @@ export { type Clock, createRandom, systemClock, systemScheduler, timerDelays } f
 export type { Driver } from './driver/driver.js';
 export { exitCodes, StartError, withListenErrors } from './errors.js';
 export { type Identity, openIdentity } from './identity/identity.js';
-export { type Application, LocalMember, readSeeds } from './local-member.js';
+export { type Application, LocalMember, type MemberResources, readSeeds } from './local-member.js';
 export { watchRetirementRequest } from './members/retirement.js';
 export { loadCertificateCheck, type SecuredParts, securedParts } from './secured-parts.js';
 export { networkSettingDefinitions, type NetworkSettings, readNetworkSettings } from './settings.js';

@@ -106,17 +106,14 @@ export const networkSettingDefinitions = {
 type Values = SettingValues<typeof networkSettingDefinitions>;
 type ValidValues = ValidSettingValues<typeof networkSettingDefinitions>;
 
-export interface NetworkSettings {
-  readonly cluster: string;
+export interface NetworkSettings extends Pick<
+  ValidValues,
+  'cluster' | 'listen' | 'transport' | 'dataDir' | 'trustDir' | 'seeds'
+> {
   readonly name: string;
-  readonly listen: HostPort;
-  readonly transport: ValidValues['transport'];
   readonly advertise: Address | null;
   /** True if the node finds its address by itself, and follows the changes of that address. */
   readonly followsOwnAddress: boolean;
-  readonly dataDir: string;
-  readonly trustDir: string;
-  readonly seeds: readonly string[];
   readonly connections: { readonly type: 'ratio'; readonly ratio: number } | { readonly type: 'logarithmic' };
   readonly sampleIntervalMs: number;
   readonly isIdleEnabled: boolean;

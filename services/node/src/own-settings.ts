@@ -14,7 +14,6 @@ import { networkSettingDefinitions, type NetworkSettings, readNetworkSettings, S
 import { hostName, isLoopbackName } from '@starling/contract';
 import {
   describeIgnoredSettings,
-  type HostPort,
   readBoolean,
   readDuration,
   readHostPort,
@@ -214,24 +213,21 @@ export type CertificateSettings =
       readonly anchors: readonly string[];
     };
 
-export interface TelemetrySettings {
+export interface TelemetrySettings extends Pick<
+  ValidValues,
+  'ownAddress' | 'docker' | 'collectorsOff' | 'remoteMounts'
+> {
   /** Prepended to every path of the machine; empty outside of containers. */
   readonly hostRoot: string;
-  readonly ownAddress: string | null;
-  readonly docker: string | null;
-  readonly collectorsOff: readonly string[];
-  readonly remoteMounts: readonly string[];
   /** The path of its socket. */
   readonly mountHelper: string | null;
   readonly isHostRootPartial: boolean;
   readonly userMetrics: UserMetricSources;
 }
 
-export interface Settings extends NetworkSettings {
+export interface Settings extends NetworkSettings, Pick<ValidValues, 'deprecatedFields' | 'metricsListen'> {
   readonly isTelemetryOnly: boolean;
   readonly api: ApiSettings;
-  readonly deprecatedFields: boolean;
-  readonly metricsListen: HostPort;
   readonly certificates: CertificateSettings;
   /** Null: the Kubernetes API is not used. */
   readonly kubernetes: KubernetesSettings | null;

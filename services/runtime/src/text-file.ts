@@ -67,6 +67,15 @@ export function readTextFile(path: string, maxBytes: number = defaultMaxBytes): 
   }
 }
 
+/** Returns an empty text for a file that is absent or cannot be read. */
+export function readOptionalTextFile(path: string, maxBytes?: number): string {
+  try {
+    return readTextFile(path, maxBytes);
+  } catch {
+    return '';
+  }
+}
+
 /** The asynchronous form of `readTextFile`, for files that are polled. */
 export async function loadTextFile(path: string, maxBytes: number = defaultMaxBytes): Promise<string> {
   const file = await open(path, 'r');

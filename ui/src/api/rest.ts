@@ -1,6 +1,7 @@
 /** Requests to the HTTP API of the gateway. */
 import {
   pageOriginHeader,
+  parseJson,
   paths,
   type apiRoutes,
   type ChangesResponse,
@@ -126,7 +127,7 @@ export async function request<T>(
   }
   const streamKey = response.headers.get(streamKeyHeader);
   if (streamKey !== null) streamKeyField.key = streamKey;
-  const body = parseJson(text);
+  const body = parseJson(text) ?? null;
   const needsToken = (body as Partial<Problem> | null)?.type === 'urn:starling:problem:token-required';
   if (needsToken && headers[tokenHeader] === undefined) {
     tokenRequests.dispatchEvent(new Event('required'));
@@ -166,15 +167,6 @@ function signInOutcome(): Promise<boolean> {
 /** Resolves to null if the node is too old to have the route. @throws GatewayApiError */
 function requestIfServed<T>(url: string): Promise<T | null> {
   return request<T>(url).catch((error: unknown) => (isNotFound(error) ? null : Promise.reject(error as Error)));
-}
-
-/** Null for text that is not JSON. */
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return null;
-  }
 }
 
 export const fetchGateway = () => request<GatewayStatus>(urlOf(paths.gateway, null));

@@ -7,6 +7,7 @@ import {
   describePredicate,
   describeIncidentTitle,
   type Finding,
+  groupBy,
   groupByIncident,
   namesOfAffected,
   printable,
@@ -81,13 +82,8 @@ export function victimRowsOf(
   affected: readonly Finding[],
   cause?: Finding,
 ): { key: string; name: string; text: string; label: string }[] {
-  const groups = new Map<string, [Finding, ...Finding[]]>();
-  for (const finding of [...affected].sort(
-    (a, b) => Number(a.node !== '') - Number(b.node !== '') || compareNames(a, b),
-  )) {
-    const key = finding.node === '' ? finding.key : finding.id;
-    if (groups.get(key)?.push(finding) === undefined) groups.set(key, [finding]);
-  }
+  const sorted = [...affected].sort((a, b) => Number(a.node !== '') - Number(b.node !== '') || compareNames(a, b));
+  const groups = groupBy(sorted, ({ node, key, id }) => (node === '' ? key : id));
   return [...groups].map(([key, group]) => {
     const names = namesOfAffected(group);
     const name = names.length > 2 ? `${formatCount(names.length)} machines` : names.join(', ');

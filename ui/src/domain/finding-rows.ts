@@ -2,7 +2,7 @@
  * Arranges findings in the rows of the list "Needs attention". The findings of one machine stand together, and a cause that
  * many machines share has a single row.
  */
-import { type Finding, groupByCause, groupByIncident, isLossOfAllSenders } from '@starling/contract';
+import { type Finding, groupBy, groupByCause, groupByIncident, isLossOfAllSenders } from '@starling/contract';
 
 export interface FindingRow {
   /** `machine`: the findings belong to one machine. `cause`: the findings are all the findings of their cause. */
@@ -51,15 +51,11 @@ function rowsOfLoneFindings(findings: readonly Finding[]): FindingRow[] {
       )
       .map((group) => [group[0].cause, group]),
   );
-  const blocks = new Map<string, Finding[]>();
-  for (const finding of findings) {
-    const key = sharedCauses.has(finding.cause) ? `cause ${finding.cause}` : `machine ${finding.node}`;
-    const block = blocks.get(key);
-    if (block === undefined) blocks.set(key, [finding]);
-    else block.push(finding);
-  }
+  const blocks = groupBy(findings, ({ cause, node }) =>
+    sharedCauses.has(cause) ? `cause ${cause}` : `machine ${node}`,
+  );
   return [...blocks.values()].flatMap((block): FindingRow[] => {
-    const shared = sharedCauses.get(block[0]?.cause ?? '');
+    const shared = sharedCauses.get(block[0].cause);
     return shared === undefined ? rowsOfMachine(block) : [{ type: 'cause', findings: shared }];
   });
 }

@@ -15,7 +15,7 @@ import {
   type Ref,
   type ShallowRef,
 } from 'vue';
-import { type Finding, findingsOwnedBy, sortFindings } from '@starling/contract';
+import { type Finding, findingsOwnedBy, groupByEach, sortFindings } from '@starling/contract';
 import { findingsOf, withOtherSides } from '@starling/features';
 import type { Disagreement, Fallback, GatewayStatus, StreamMessage, UpstreamStatus } from '@starling/contract';
 import { fetchGateway, fetchNodesAt, noAnswerText } from '../api/rest.js';
@@ -281,12 +281,7 @@ export function provideNetwork(): Network {
       ? findings.value
       : findingsOwnedBy(findings.value, ({ namespace }) => namespace === page.namespace),
   );
-  const findingsByNode = computed(() => {
-    const byNode = new Map<string, Finding[]>();
-    for (const finding of findings.value)
-      for (const node of finding.subject.nodes) byNode.set(node, [...(byNode.get(node) ?? []), finding]);
-    return byNode;
-  });
+  const findingsByNode = computed(() => groupByEach(findings.value, ({ subject }) => subject.nodes));
   const labels = computed<string[]>((before) =>
     view.value === null ? [] : usefulLabels(view.value, new Set(findings.value.map(({ node }) => node)), before?.[0]),
   );

@@ -5,12 +5,10 @@
 import { metricId } from '@starling/gossip';
 import { isOfApplication } from './application-source.js';
 import { Increase } from './increase.js';
-import { machineSource, type MeasurementGaps, noGaps, type RecordedValue, type SeriesMetric } from './series.js';
+import { machineSource, type MeasurementGaps, noGaps, type RecordedValue, type SeriesReading } from './series.js';
 
 /** A reading of a collector, or of the hook `series`. */
-interface RecorderInput {
-  readonly metric: SeriesMetric;
-  readonly value: number | undefined;
+interface RecorderInput extends Pick<SeriesReading, 'metric' | 'value'> {
   readonly source?: string;
   readonly sources?: readonly string[] | undefined;
   /** The rank that the collectors give to a reading (host/metrics/reading.ts). */

@@ -74,29 +74,22 @@ export interface SenderState {
 const heartbeatStates = ['none', 'working', 'failing'] as const;
 const maxCauses = 16;
 const maxCauseBytes = 64;
+const causesField = field.mapped<readonly string[], readonly string[]>(
+  field.list(field.text(maxCauseBytes), maxCauses),
+  (causes) => causes.filter((cause) => encodeUtf8(cause).length <= maxCauseBytes),
+  (causes) => causes,
+);
 
 export const senderKind: RecordKind<SenderState> = {
   name: 'sender',
   number: 22,
   priority: 'essential',
   summary: 'What a sender of notifications is sending, and whether its heartbeat works.',
-  maxBytes: 2 + maxCauses * (1 + maxCauseBytes),
   examples: [
     { heartbeat: 'none', sending: [] },
     { heartbeat: 'working', sending: ['filesystem-full', 'missing'] },
   ],
-  encode: ({ heartbeat, sending }) => {
-    const causes = sending.filter((cause) => encodeUtf8(cause).length <= maxCauseBytes).slice(0, maxCauses);
-    const writer = new Writer().u8(heartbeatStates.indexOf(heartbeat)).u8(causes.length);
-    for (const cause of causes) writer.text(cause);
-    return writer.finish();
-  },
-  decode: (payload) => {
-    const reader = new Reader(payload);
-    const heartbeat = heartbeatStates[reader.u8()] ?? 'none';
-    const sending = Array.from({ length: reader.varintUpTo(maxCauses) }, () => reader.text(maxCauseBytes));
-    return reader.failed ? null : { heartbeat, sending };
-  },
+  ...codecOf(field.object<SenderState>({ heartbeat: field.oneOf(heartbeatStates, 'none'), sending: causesField })),
 };
 
 const maxReceiverNameBytes = 24;

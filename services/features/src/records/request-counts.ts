@@ -2,7 +2,7 @@
  * The record in which the machine of a router publishes the real requests of its sites (PROTOCOL 4.22), and what other
  * features read from it. The record has only counts and declared names: no path, and no address of a visitor.
  */
-import { type CheckInfo, formatCount, printable } from '@starling/contract';
+import { type CheckInfo, formatCount, groupByEach, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { maxEntranceNameBytes, maxListedEntrances } from './entrances/record.js';
 import { codecOf, field } from './fields.js';
@@ -219,15 +219,10 @@ export function placedCounters(
 
 /** Returns the counters that have present counts, by the name of each of their sites. */
 export const countersBySite = derived(
-  (view: View & Pick<FinderView, 'isReached'>): ReadonlyMap<string, readonly PlacedCounter[]> => {
-    const index = new Map<string, PlacedCounter[]>();
-    for (const counter of placedCounters(view))
-      for (const site of counter.state === 'missing' || view.isReached(counter.atMs + maxAgeMs + 1)
-        ? []
-        : counter.sites)
-        if (index.get(site)?.push(counter) === undefined) index.set(site, [counter]);
-    return index;
-  },
+  (view: View & Pick<FinderView, 'isReached'>): ReadonlyMap<string, readonly PlacedCounter[]> =>
+    groupByEach(placedCounters(view), ({ state, atMs, sites }) =>
+      state === 'missing' || view.isReached(atMs + maxAgeMs + 1) ? [] : sites,
+    ),
 );
 
 /** Returns the hosts whose routers have served the visitors of each site. A router that has since stopped still counts. */

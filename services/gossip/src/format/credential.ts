@@ -88,8 +88,7 @@ export function decodeCredential(bytes: Uint8Array): Credential | null {
   const notAfterS = reader.varint();
   const count = reader.u8();
   if (count === 0 || count > limits.maxCertificates) return null;
-  const chain: Uint8Array[] = [];
-  for (let i = 0; i < count && !reader.failed; i++) chain.push(reader.blob(limits.maxCredentialBytes));
+  const chain = Array.from({ length: count }, () => reader.blob(limits.maxCredentialBytes));
   const leafSignature = reader.bytes(leafSignatureBytes);
   return reader.isComplete ? { clusterTag, nodeId, notBeforeS, notAfterS, chain, leafSignature } : null;
 }

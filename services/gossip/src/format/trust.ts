@@ -22,8 +22,7 @@ export function encodeTrust(fingerprints: readonly Uint8Array[]): Uint8Array {
 export function decodeTrust(payload: Uint8Array): Uint8Array[] | null {
   const reader = new Reader(payload);
   const count = reader.u8();
-  const roots: Uint8Array[] = [];
-  for (let i = 0; i < count && !reader.failed; i++) roots.push(reader.bytes(fingerprintBytes));
+  const roots = Array.from({ length: count }, () => reader.bytes(fingerprintBytes));
   const sorted = roots.every((root, i) => i === 0 || compareBytes(roots[i - 1] as Uint8Array, root) < 0);
   return !reader.failed && count <= limits.maxRoots && sorted ? roots : null;
 }

@@ -1,7 +1,7 @@
 /** Reads what the machine knows about its own network: routes, neighbours, interfaces and DNS domains. */
 import { networkInterfaces } from 'node:os';
 import type { Result } from '@starling/gossip';
-import { readTextFile } from '@starling/runtime';
+import { readOptionalTextFile, readTextFile } from '@starling/runtime';
 
 export interface NetworkTables {
   /** The texts of `/proc/net/route`, `/proc/net/arp` and `/etc/resolv.conf`. */
@@ -23,20 +23,12 @@ export function readNetworkTables(): Result<NetworkTables, string> {
     const value = {
       routes: readTextFile('/proc/net/route'),
       neighbours: readTextFile('/proc/net/arp'),
-      resolver: readResolverFile(),
+      // A machine without DNS need not have this file.
+      resolver: readOptionalTextFile('/etc/resolv.conf'),
       interfaces: networkInterfaces(),
     };
     return { ok: true, value };
   } catch (error) {
     return { ok: false, reason: (error as Error).message };
-  }
-}
-
-/** A machine without DNS need not have this file. */
-function readResolverFile(): string {
-  try {
-    return readTextFile('/etc/resolv.conf');
-  } catch {
-    return '';
   }
 }

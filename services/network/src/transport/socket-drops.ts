@@ -2,7 +2,7 @@
  * Tells packets that the socket of this node dropped, because the process was too slow, from packets that the network
  * lost.
  */
-import { readFileSync } from 'node:fs';
+import { readOptionalTextFile } from '@starling/runtime';
 
 const readIntervalMs = 250;
 /** A gap in the numbers of a connection shows only with its next packet. */
@@ -28,17 +28,9 @@ export function watchSocketDrops(family: 'udp' | 'udp6', port: number): () => bo
     if (nowMs - readAtMs >= readIntervalMs) {
       readAtMs = nowMs;
       const previous = drops;
-      drops = parseSocketDrops(readTable(family), port);
+      drops = parseSocketDrops(readOptionalTextFile(`/proc/net/${family}`, Infinity), port);
       if (drops > previous) droppedAtMs = nowMs;
     }
     return nowMs - droppedAtMs < memoryMs;
   };
-}
-
-function readTable(family: string): string {
-  try {
-    return readFileSync(`/proc/net/${family}`, 'latin1');
-  } catch {
-    return '';
-  }
 }

@@ -3,7 +3,7 @@
  * work (docs/develop/decisions/tcp-beside-quic.md).
  */
 import type { LinkReading } from '@starling/runtime';
-import type { Address, Channel, ConnectionEndCause, ConnectionId, PeerCertificate } from '@starling/gossip';
+import type { Address, Channel, ConnectionEndCause, ConnectionId, Input } from '@starling/gossip';
 import type { TlsCertificates } from '@starling/runtime/certificates';
 import { transportLimits } from './transport-limits.js';
 
@@ -38,14 +38,7 @@ export type Rejection = 'own-certificate' | 'other';
 /** Receives the events of a transport. It is called from the event loop, never from inside a call to the transport. */
 export interface TransportListener {
   /** This end has authenticated the peer; the peer may still refuse this end. */
-  onOpened(opened: {
-    connection: ConnectionId;
-    direction: 'dialled' | 'accepted';
-    address: Address;
-    localFingerprint: Uint8Array;
-    peer: PeerCertificate;
-    maxDatagramBytes: number;
-  }): void;
+  onOpened(opened: Omit<Extract<Input, { type: 'connection-opened' }>, 'type'>): void;
   /** The dial failed; no `onClosed` follows. `rejection` is absent unless one end has rejected the other. */
   onDialFailed(connection: ConnectionId, address: Address, reason: string, rejection?: Rejection): void;
   /** Called exactly once for each connection that was opened. `cause` is null when either end closed it as it should. */

@@ -1,8 +1,7 @@
 /** The settings, identity, clock and files from which the parts of a node are built. */
 import type { Machine, NodeServices } from '@starling/features/node';
-import type { Log, TimerScheduler } from '@starling/runtime';
-import type { Random } from '@starling/gossip';
-import type { Clock, Identity } from '@starling/network';
+import type { Log } from '@starling/runtime';
+import type { MemberResources } from '@starling/network';
 import type { KubernetesApi } from '../kubernetes/kubernetes.js';
 import type { Settings } from '../own-settings.js';
 
@@ -23,15 +22,13 @@ export interface ProcessContext {
   readonly stopping: AbortSignal;
 }
 
-export interface NodeResources
-  extends ProcessContext, Pick<NodeServices, 'probes' | 'storage' | 'blockStorage' | 'openReceiverTransport'> {
+type ProcessServices = Pick<NodeServices, 'probes' | 'storage' | 'blockStorage' | 'openReceiverTransport'>;
+type MemberParts = Pick<MemberResources, 'identity' | 'clock' | 'scheduler' | 'random'>;
+
+export interface NodeResources extends ProcessContext, ProcessServices, MemberParts {
   readonly settings: Settings;
   readonly version: string;
-  readonly identity: Identity;
-  readonly clock: Clock;
-  readonly scheduler: TimerScheduler;
   readonly machine: Machine;
-  readonly random: Random;
   /** Returns the files outside both storages that cannot be written now. */
   readonly otherUnsavedFiles?: () => readonly string[];
   /** Null if no setting needs it. */

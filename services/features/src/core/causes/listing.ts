@@ -1,5 +1,5 @@
 /** Lists the graph for the API. */
-import { describeSubject, type Finding, type GraphResponse, printable } from '@starling/contract';
+import { describeSubject, type Finding, type GraphResponse, groupByEach, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { kindOf } from '../finding-kinds.js';
 import type { FinderView } from '../finder.js';
@@ -20,9 +20,7 @@ export function listGraph(
   { asOf, nameOf }: Pick<FinderView, 'asOf' | 'nameOf'>,
   machine?: NodeId,
 ): GraphResponse {
-  const findingsAt = new Map<SubjectId, Finding[]>();
-  for (const finding of findings)
-    if (finding.about !== undefined) findingsAt.set(finding.about, [...(findingsAt.get(finding.about) ?? []), finding]);
+  const findingsAt = groupByEach(findings, ({ about }) => (about === undefined ? [] : [about]));
   const known = graph.subjects();
   const own = machine === undefined ? [] : known.filter((id) => parseSubject(id).node === machine);
   const clients =
@@ -69,10 +67,7 @@ export function listGraph(
 
 /** Returns the subjects of a machine, all subjects that they need, and all subjects that need them. */
 function around(machine: NodeId, all: ReadonlySet<SubjectId>, graph: Graph): Set<SubjectId> {
-  const dependents = new Map<SubjectId, SubjectId[]>();
-  for (const id of all)
-    for (const { subject } of graph.needsOf(id))
-      if (dependents.get(subject)?.push(id) === undefined) dependents.set(subject, [id]);
+  const dependents = groupByEach(all, (id) => graph.needsOf(id).map(({ subject }) => subject));
   const own = [...all].filter((id) => parseSubject(id).node === machine);
   const above = new Set(own);
   for (const id of above) for (const dependent of dependents.get(id) ?? []) above.add(dependent);

@@ -1,7 +1,7 @@
 /**
  * The wire format in which a node lists its rules and how many series each rule matches (record kind 20, PROTOCOL 4.8).
  */
-import { Reader, truncateText, Writer } from '@starling/gossip/format';
+import { codecOf, field } from '../../records/fields.js';
 import type { RecordKind } from '../../records/record-kind.js';
 import { countingOmitted, firstItemsOf } from '../../records/shrinking.js';
 
@@ -25,35 +25,32 @@ export const mismatchSeparator = '; ';
 
 const max = { recordBytes: 4_096, nameBytes: 64, textBytes: 160, count: 1_000_000 } as const;
 
+const summaryField = field.object<RuleSummary>({
+  name: field.text(max.nameBytes),
+  definition: field.text(max.textBytes),
+  series: field.integer(max.count),
+  mismatch: field.text(max.textBytes),
+});
+const summaryCodec = codecOf(summaryField);
+const recordCodec = codecOf(
+  field.object<RuleSummaries>({
+    omitted: field.integer(max.count),
+    rules: field.list(summaryField, max.recordBytes / 4),
+  }),
+);
+
 /** Encodes the rule summaries. Rules that do not fit in the record are dropped and counted. */
 function encode({ rules, omitted }: RuleSummaries): Uint8Array {
-  const write = (writer: Writer, { name, definition, series, mismatch }: RuleSummary): Writer =>
-    writer
-      .text(truncateText(name, max.nameBytes))
-      .text(truncateText(definition, max.textBytes))
-      .varint(series)
-      .text(truncateText(mismatch, max.textBytes));
   // Reserve 8 bytes for the numbers of listed and omitted rules.
   let bytes = 8;
-  const kept = rules.filter((rule) => (bytes += write(new Writer(), rule).finish().length) <= max.recordBytes);
-  const writer = new Writer().varint(omitted + rules.length - kept.length).varint(kept.length);
-  return kept.reduce(write, writer).finish();
+  const kept = rules.filter((rule) => (bytes += summaryCodec.encode(rule).length) <= max.recordBytes);
+  return recordCodec.encode({ omitted: omitted + rules.length - kept.length, rules: kept });
 }
 
 function decode(payload: Uint8Array): RuleSummaries | null {
-  const reader = new Reader(payload);
-  const omitted = reader.varintUpTo(max.count);
-  const count = reader.varintUpTo(max.recordBytes / 4);
-  const rules: RuleSummary[] = [];
-  for (let i = 0; i < count && !reader.failed; i++) {
-    const name = reader.text(max.nameBytes);
-    const definition = reader.text(max.textBytes);
-    const series = reader.varintUpTo(max.count);
-    const mismatch = reader.text(max.textBytes);
-    if (/\p{Cc}/u.test(name + definition + mismatch)) return null;
-    rules.push({ name, definition, series, mismatch });
-  }
-  return reader.failed ? null : { rules, omitted };
+  const record = recordCodec.decode(payload);
+  if (record?.rules.some((rule) => /\p{Cc}/u.test(rule.name + rule.definition + rule.mismatch))) return null;
+  return record && { rules: record.rules, omitted: record.omitted };
 }
 
 export const rulesKind: RecordKind<RuleSummaries> = {

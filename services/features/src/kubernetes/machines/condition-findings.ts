@@ -1,10 +1,9 @@
 /** Findings about machines that run, but that Kubernetes reports as NotReady or with another bad condition. */
-import type { Statement } from '@starling/contract';
+import { groupBy, type Statement } from '@starling/contract';
 import { subjectId } from '../../core/causes/subject.js';
 import type { FindingDraft } from '../../core/finder.js';
 import { conditionEffects, isCertainFault } from './node-conditions.js';
 import { type CommonFault, findCommonFault, type MachineFault } from '../../core/common-fault.js';
-import { append } from '../../records/kubernetes/agreement.js';
 import type { ReportedMachine } from '../../records/kubernetes/reported-machines.js';
 import { quietIf, quietOf, withQuietIf } from '../../core/quiet.js';
 
@@ -18,10 +17,8 @@ const manyMachines = 50;
  * Returns the findings about NotReady and other bad Node conditions. A fault on most machines becomes a single finding.
  */
 export function nodeConditionFindings(machines: readonly ReportedMachine[]): FindingDraft[] {
-  const byFault = new Map<string, ReportedMachine[]>();
-  for (const machine of machines)
-    if (machine.state === 'not-ready' || machine.state === 'condition')
-      append(byFault, `${machine.scope} ${machine.state} ${typeOf(machine)}`, machine);
+  const faulty = machines.filter(({ state }) => state === 'not-ready' || state === 'condition');
+  const byFault = groupBy(faulty, (machine) => `${machine.scope} ${machine.state} ${typeOf(machine)}`);
   return [...byFault.values()].flatMap((group): FindingDraft[] => {
     const overdue = group.filter(({ isOverdue }) => isOverdue).sort((a, b) => a.sinceMs - b.sinceMs);
     const [first] = overdue;

@@ -1,7 +1,7 @@
 /** Runs on the elected watchers: turns the statuses of workloads and the warning events into reports. */
+import { groupBy } from '@starling/contract';
 import type { FeatureContext } from '../../core/feature.js';
 import type { NamedChange } from '../../core/named-changes.js';
-import { append } from '../../records/kubernetes/agreement.js';
 import type {
   ClusterWarning,
   ClusterWorkload,
@@ -117,8 +117,7 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
       this.#isSelected(name) && (kind !== 'Pod' || backers.has(name) || this.#histories?.has(name) === true);
     const histories = this.#follow(owned.workloads.filter(isFollowed), snapshot, agreed, nowMs);
     const { hindrances, finishing } = this.#readWarnings(snapshot, owned, histories, nowMs);
-    const hindrancesOf = new Map<string, Hindrance[]>();
-    for (const hindrance of hindrances) append(hindrancesOf, hindrance.workload, hindrance);
+    const hindrancesOf = groupBy(hindrances, ({ workload }) => workload);
     const problems: WorkloadReport[] = [];
     for (const [name, history] of histories) {
       const report = history.evaluate(mainHindrance(hindrancesOf.get(name) ?? []), finishing.has(name), nowMs, graceMs);

@@ -6,7 +6,7 @@
 import { lookup, Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { readTextFile } from '@starling/runtime';
+import { readOptionalTextFile } from '@starling/runtime';
 import { parseResolvConf, type ResolverConfiguration } from './resolv-conf.js';
 
 const missingNameCodes: ReadonlySet<unknown> = new Set(['ENOTFOUND', 'ENODATA', 'EBADNAME']);
@@ -26,13 +26,7 @@ export interface NameSources {
 }
 
 const machineSources: NameSources = {
-  readFile: (path) => {
-    try {
-      return readTextFile(path, maxFileBytes);
-    } catch {
-      return '';
-    }
-  },
+  readFile: (path) => readOptionalTextFile(path, maxFileBytes),
   createResolver,
   askSystem: async (host) => (await lookup(host, { all: true })).map(({ address }) => address),
 };

@@ -140,9 +140,8 @@ function isLostWithCluster(prober: NodeStatus, scope: string, view: View): boole
 }
 
 function agreeOn(publishers: readonly Publisher[], nodes: readonly NodeStatus[]): AgreedEntrances {
-  const byScope = new Map<string, Publisher[]>();
-  for (const publisher of [...publishers].sort((a, b) => (a.id < b.id ? -1 : 1)))
-    append(byScope, publisher.list.scope, publisher);
+  const sorted = [...publishers].sort((a, b) => (a.id < b.id ? -1 : 1));
+  const byScope = groupBy(sorted, ({ list }) => list.scope);
   const confirmed = [...byScope]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([scope, ofScope]) => {

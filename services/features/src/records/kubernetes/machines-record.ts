@@ -49,11 +49,7 @@ function encode({ scope, machines, isStarting, ended = [] }: MachinesRecord): Ui
 function decode(payload: Uint8Array): MachinesRecord | null {
   const reader = new Reader(payload);
   const scope = scopeField.read(reader) ?? '';
-  const machines: MachineReport[] = [];
-  for (let count = reader.u8(); count > 0 && !reader.failed; count--) {
-    const machine = machineField.read(reader);
-    if (machine !== undefined) machines.push(machine);
-  }
+  const machines = Array.from({ length: reader.u8() }, () => machineField.read(reader) ?? []).flat();
   const isStarting = reader.remaining > 0 && reader.u8() === 1;
   const ended = (reader.remaining > 0 && endedIncidentsField.read(reader)) || [];
   if (reader.failed) return null;

@@ -2,9 +2,9 @@
  * Collects the reports about Kubernetes machines on which enough Starling nodes agree, and links each report to the
  * Starling node of that machine.
  */
-import type { NodeStatus } from '@starling/contract';
+import { groupBy, type NodeStatus } from '@starling/contract';
 import type { FinderView } from '../finder-view.js';
-import { agreeOnReports, append, membersByScope } from './agreement.js';
+import { agreeOnReports, membersByScope } from './agreement.js';
 import { type MachineReport, machinesKind } from './machines-record.js';
 import { derived } from '../derived.js';
 
@@ -18,7 +18,7 @@ export interface ReportedMachine extends MachineReport {
 
 export const reportedMachines = derived((view: FinderView): readonly ReportedMachine[] => {
   const scopeOf = (id: string): string | undefined => view.record(machinesKind, id)?.scope;
-  let nodesByMachine: ReadonlyMap<string, readonly NodeStatus[]> | undefined;
+  let nodesByMachine: ReadonlyMap<string | undefined, readonly NodeStatus[]> | undefined;
   return [...membersByScope(machinesKind, view.nodes, view)].flatMap(([scope, members]) => {
     const { reports, isConfirmed } = agreeOnReports(members, view.isReached);
     const scopeSize = members.filter(({ node }) => node.state === 'alive').length;
@@ -36,11 +36,7 @@ export const reportedMachines = derived((view: FinderView): readonly ReportedMac
   });
 });
 
-function groupByMachine(nodes: readonly NodeStatus[]): ReadonlyMap<string, readonly NodeStatus[]> {
-  const groups = new Map<string, NodeStatus[]>();
-  for (const node of nodes) {
-    const machine = node.labels['machine'];
-    if (machine !== undefined && node.stopReason !== 'retired') append(groups, machine, node);
-  }
-  return groups;
+function groupByMachine(nodes: readonly NodeStatus[]): ReadonlyMap<string | undefined, readonly NodeStatus[]> {
+  const unretired = nodes.filter(({ stopReason }) => stopReason !== 'retired');
+  return groupBy(unretired, ({ labels }) => labels['machine']);
 }

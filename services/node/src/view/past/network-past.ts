@@ -1,5 +1,6 @@
 /** Answers queries about the past of the network, from the history that each node has published about itself. */
 import {
+  groupByEach,
   type HistorySeries,
   mainMetrics,
   type NodeSummary,
@@ -110,7 +111,7 @@ export class NetworkPast {
    */
   async incidents(logged: readonly LoggedIncident[], only?: NodeId): Promise<LoggedIncident[]> {
     const now = this.#table.options.clock.now();
-    const loggedByNode = groupByNode(logged);
+    const loggedByNode = groupByEach(logged, ({ finding }) => finding.subject.nodes);
     const recorded = await flatMapInSlices(this.#select(only), (node) =>
       recordedIncidents(
         node,
@@ -176,11 +177,4 @@ export class NetworkPast {
     const isSelf = node.id === this.#table.options.self;
     return new NodeHistory(node, this.#table.metrics, isSelf ? this.ownLongRecap : undefined);
   }
-}
-
-function groupByNode(incidents: readonly LoggedIncident[]): ReadonlyMap<NodeId, readonly LoggedIncident[]> {
-  const groups = new Map<NodeId, LoggedIncident[]>();
-  for (const incident of incidents)
-    for (const node of incident.finding.subject.nodes) groups.set(node, [...(groups.get(node) ?? []), incident]);
-  return groups;
 }
