@@ -190,4 +190,17 @@ describe('an origin with many kinds', () => {
     submit(41);
     expect(ownBundles(rig).map(({ currentKinds }) => currentKinds)).toEqual([[41], [0, 1, 2, 12, 40]]);
   });
+
+  it('loses no urgent record that is submitted while the first sample awaits its admission', () => {
+    const rig = new CoreRig();
+    rig.defersAnswers = true;
+    rig.feed({ type: 'sampled', values: [1] });
+    rig.feed({ type: 'records-submitted', records: [{ kind: 41, payload: Uint8Array.of(1), isUrgent: true }] });
+    // The driver answers requests in their order, so a second signature precedes the first verification.
+    while (rig.deferredAnswers.length > 0) rig.feed(rig.deferredAnswers.shift()!);
+    rig.release();
+    rig.advance(1_000);
+    rig.feed({ type: 'sampled', values: [1] });
+    expect(ownBundles(rig).flatMap(({ currentKinds }) => currentKinds)).toContain(41);
+  });
 });

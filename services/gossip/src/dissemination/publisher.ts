@@ -152,9 +152,11 @@ export class Publisher {
     return [...this.#pending.keys()].some((kind) => this.#roleOf(kind) === 'faults');
   }
 
-  /** Before the first sample, the record stays pending: a node must not appear without its descriptor. */
+  /** The record stays pending until the first sample is admitted, which brings the node's descriptor and credential. */
   #publishUrgent(kind: number, payload: Uint8Array): void {
-    if (this.#phase !== 'running' || this.#sampledAtMs === Number.NEGATIVE_INFINITY) return;
+    const { origins, config } = this.#context;
+    const hasAppeared = this.#sampledAtMs > Number.NEGATIVE_INFINITY && origins.get(config.self) !== undefined;
+    if (this.#phase !== 'running' || !hasAppeared) return;
     this.#pending.delete(kind);
     if (!this.#publish(kind, payload)) this.#pending.set(kind, payload);
   }
