@@ -21,6 +21,8 @@ it('the page about Compose leads to a message, a policy, a second host and a cle
   await first.run(page.take(/^STARLING_NOTIFY/));
   await expect.poll(readMessages, poll).toContain(':9743/');
   expect(await first.run(page.take(/sign-in/))).toContain('#sign-in=');
+  const doctor = `${page.take(/starling doctor/)} || true`;
+  await expect.poll(() => first.run(doctor), poll).toMatch(/^Watched: .*\nMessages: 1 machine sends to ntfy/);
 
   writeFileSync(join(first.folder, 'policy.yaml'), 'rules:\n  cpu-busy: false\n');
   const edited = await first.run(page.take(/admin (?:rules|check|apply)/));

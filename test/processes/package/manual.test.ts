@@ -45,6 +45,8 @@ it.runIf(canRun)('the page about hosts leads to four hosts and a message', { tim
   for (const host of hosts) await expect.poll(() => machines.run('laptop', status), poll).toContain(host);
   await machines.run('laptop', page.take(/notify test/));
   expect(await machines.run('laptop', 'cat messages')).toMatch(/test/i);
+  const { stdout, stderr } = await machines.try('laptop', page.take(/^starling doctor/));
+  expect(stdout, stderr).toMatch(/^Watched: .*\nMessages: \d machines send to ntfy/);
   // These machines have no npm. install.test.ts installs the tarball.
   expect(page.remaining.filter((line) => !line.includes('npm install --global'))).toEqual([]);
 });
