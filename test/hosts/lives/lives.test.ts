@@ -155,7 +155,9 @@ describe.runIf(canMakeNamespaces).concurrent('a network of real nodes', () => {
     await first.ask('silence', 'host-2', '--for', '2d', '--reason', 'old');
     await untilAll('old', oldPolicy);
     const [data, snapshot] = [join(third.folder, 'data'), lan.path('snapshot')];
-    cpSync(data, snapshot, { recursive: true, filter: (path) => !lstatSync(path).isSocket() });
+    // The running node may rename a temporary file during the copy.
+    const isLasting = (path: string): boolean => !path.endsWith('.new') && !lstatSync(path).isSocket();
+    cpSync(data, snapshot, { recursive: true, filter: isLasting });
     await first.ask('silence', 'cancel', (await first.get<SilencesResponse>('/v1/silences'))?.silences[0]?.id ?? '');
     await apply(newPolicy);
     await third.cutPower();
