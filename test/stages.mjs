@@ -323,7 +323,7 @@ export const stages = [
     name: 'compose',
     isInGate: false,
     hangMinutes: 90,
-    tools: [...dockerTools, 'docker-buildx', 'ntfy'],
+    tools: [...dockerTools, 'caddy', 'docker-buildx', 'ntfy'],
     steps: [{ workers: 1, files: ['test/hosts/compose/'] }],
   },
   {
