@@ -113,6 +113,14 @@ it('a site is well although each machine reaches only some pods of its controlle
   expect(await gapsOf(cluster, 'router-blocked')).toEqual([]);
 });
 
+it('a controller without a ready pod is no gap, and its site is still requested there', async () => {
+  const cluster = await startShop('40s', (fresh) => (fresh.workload(controller).replicas = 0));
+  expect(await gapsOf(cluster, 'router-blocked')).toEqual([]);
+  const { checks } = await cluster.fleet.api('listChecks');
+  const site = checks.find(({ name }) => name === 'shop.example');
+  expect(site?.entrance?.requestedAt).toBe(`the controller ${controller}`);
+});
+
 it("one machine's gap does not hide an outage of the controller that shows as timeouts", async () => {
   const cluster = await startShop('2m', ({ ingress }) => ingress.cutOffMachines.add('node-3'));
   expect(await gapsOf(cluster, 'router-blocked')).toEqual([`router ${controller} on node-3`]);

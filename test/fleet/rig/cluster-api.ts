@@ -84,13 +84,23 @@ function probesOf(others: Probes, cluster: MadeUpCluster, machine: Machine, proc
     }
     return { ok: false, isAnswered: false, reason: 'no answer' };
   };
+  const timeOut: Probes['probe'] = async ({ timeoutMs }) => {
+    await process.sleep(timeoutMs);
+    return { outcome: 'connect-timeout', status: 0, durationMs: timeoutMs, certificate: null };
+  };
+  let refusedAtMs = -Infinity;
+  const connect: Probes['probe'] = async (request) => {
+    const result = cluster.ingress.accept();
+    if (result.outcome !== 'refused') return result;
+    // kube-proxy refuses with ICMP, and Linux sends a pod about one such packet a second.
+    if (cluster.fleet.nowMs - refusedAtMs < 1_000) return timeOut(request);
+    refusedAtMs = cluster.fleet.nowMs;
+    return result;
+  };
   const probeSite: Probes['probe'] = async (request) => {
     const { host } = request.target;
-    if (host === controllerAddress && isFirewalled(cluster, machine)) {
-      await process.sleep(request.timeoutMs);
-      return { outcome: 'connect-timeout', status: 0, durationMs: request.timeoutMs, certificate: null };
-    }
-    if (request.target.protocol === 'tcp') return cluster.ingress.accept();
+    if (host === controllerAddress && isFirewalled(cluster, machine)) return timeOut(request);
+    if (request.target.protocol === 'tcp') return connect(request);
     cluster.fleet.probes.push({ atMs: cluster.fleet.nowMs, from: machine.name, request });
     const way = host === controllerAddress ? 'answer' : 'answerDirectly';
     const answer = cluster.ingress[way](request, (service) => serves(cluster, service, machine));

@@ -92,8 +92,9 @@ export class ControllerPaths {
     );
     const isOpen = results.every(({ outcome }) => outcome === 'passed');
     const hasTimeouts = results.filter(({ outcome }) => outcome === 'connect-timeout').length >= minTimeouts;
-    // A Service without a ready pod refuses every connection, which says nothing about the path.
-    if (this.#paths.get(controller) !== path || (!isOpen && !hasTimeouts)) return;
+    // A Service without a ready pod says nothing about the path. Linux limits its ICMP refusals, so most attempts time out.
+    const isRefused = results.some(({ outcome }) => outcome === 'refused');
+    if (this.#paths.get(controller) !== path || isRefused || (!isOpen && !hasTimeouts)) return;
     const isDoubted = path.testedAtMs - path.doubtedAtMs <= doubtMs;
     if (isOpen && !isDoubted) watchedSourcesOf(context, 'path').add(controller);
     path.isBlocked = hasTimeouts && (path.isBlocked || isDoubted || !this.#mayBeOutage(controller));
