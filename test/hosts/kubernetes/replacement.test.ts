@@ -218,6 +218,9 @@ it.for([
   writeFileSync(file, policyText);
   const paste = (lines: string) => run('sh', ['-c', lines.replace('policy.yaml', file)]);
   const before = await chartValues();
+  // The kubelets deliver a policy at different times. A pod that still lacks it passes for a machine outside the release.
+  if ('policy' in before)
+    await expect.poll(() => starling.request('/v1/policy'), poll).toMatchObject({ source: 'file', pending: [] });
   const { stderr } = await paste(`${await lineOfNotes('starling()')}\nstarling ${command}`);
   expect(await paste(/^helm upgrade .*/m.exec(stderr)?.[0] ?? 'false'), stderr).toMatchObject({ status: 0 });
   expect(await chartValues()).toEqual({ ...before, policy });
