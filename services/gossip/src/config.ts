@@ -13,7 +13,7 @@ export type Random = () => number;
  * - `report`: an ordinary record, which is repeated with the credential.
  * - `faults`: what is wrong on this node. A change brings the next sample forward, and makes the node measure often.
  * - `steady`: a large report that a node needs right after its start. Only a renewal of the credential repeats it.
- * - `history`: a report with a schedule and a budget of its own. Only a fragmented origin repeats it.
+ * - `history`: a report with a schedule and a budget of its own. Only a renewal or a fragmented origin repeats it.
  * - `archive`: history that stays current for days, and therefore never shares a bundle with the credential.
  */
 export type KindRole = 'report' | 'faults' | 'steady' | 'history' | 'archive';

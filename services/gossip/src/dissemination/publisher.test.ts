@@ -215,9 +215,9 @@ it('publishes its journal and its long history once, and never beside its creden
   expect(kindsOf(rig)).toEqual([whole, [kinds.sample, ...archive], whole, [kinds.sample]]);
 });
 
-it('repeats its entrances only with a renewed credential (PROTOCOL 8.8)', () => {
+it('repeats its entrances and its history only with a renewed credential (PROTOCOL 8.8)', () => {
   const rig = new CoreRig();
-  const steady = [kinds.checkTotals, kinds.entrances, kinds.steadyVotes];
+  const steady = [kinds.checkTotals, kinds.entrances, kinds.steadyVotes, kinds.increment];
   rig.feed({ type: 'records-submitted', records: steady.map((kind) => ({ kind, payload: Uint8Array.of(1) })) });
   rig.feed(sampled);
   rig.nowMs += limits.republishIntervalMs;

@@ -424,8 +424,8 @@ export class Publisher {
     this.#republishedAtMs = this.#context.nowMs;
     for (const [kind, payload] of this.#latestRecords) {
       const role = this.#roleOf(kind);
-      const isHistory = role === 'history' || role === 'archive';
-      if (!isHistory && (isRenewed || role !== 'steady')) this.#pending.set(kind, payload);
+      const needsRenewal = role === 'steady' || role === 'history';
+      if (role !== 'archive' && (isRenewed || !needsRenewal)) this.#pending.set(kind, payload);
     }
     this.#pending.set(kinds.capabilities, this.#capabilities());
     this.#pending.set(kinds.descriptor, encodeDescriptor(this.#descriptor));
