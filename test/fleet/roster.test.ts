@@ -144,6 +144,32 @@ story(
 );
 
 story(
+  'the word of one member about a host that was left behind starts no alert beside other members, and ends no open alert',
+  { machines: hosts(2, () => ({ isSender: false })) },
+  async ({ fleet, expectMessages }) => {
+    await installNewRoot(fleet, 'host-1');
+    addUnderNewRoot(fleet, 'host-3');
+    await expectMessages([/^Critical: host-2 is missing/]);
+    addUnderNewRoot(fleet, 'host-4');
+    await fleet.run('3m');
+    expect(fleet.takeTexts()).toEqual([]);
+    expect(fleet.findings('host-4')).toMatchObject([{ name: 'host-2', quietReasons: ['one-reporter'] }]);
+    await installNewRoot(fleet, 'host-2');
+    await expectMessages([/host-2 is back/]);
+  },
+);
+
+story(
+  'a sender that joins under the new root reports a host that two members have left behind',
+  { machines: hosts(3, () => ({ isSender: false })) },
+  async ({ fleet, expectMessages }) => {
+    await installNewRoot(fleet, 'host-1', 'host-2');
+    addUnderNewRoot(fleet, 'host-4');
+    await expectMessages([untrusted]);
+  },
+);
+
+story(
   'a sender that joins under the new root repeats no alert about a host that has shut down, and sees its return',
   { machines: hosts(2, (number) => ({ isSender: number === 1 })), settings: { STARLING_SHUTDOWN_GRACE: '30s' } },
   async ({ fleet, expectMessages }) => {
@@ -161,7 +187,7 @@ story(
 );
 
 story(
-  'a node that drops the old root rejects no record of a peer that has renewed its certificate while it ran',
+  'a node that drops the old root, or joins later, rejects no record of a peer that has renewed its certificate while it ran',
   { machines: hosts(2) },
   async ({ fleet }) => {
     const { node } = fleet.machine('host-2');
@@ -173,8 +199,9 @@ story(
     node.certificate = { ...node.certificate, notAfterMs: node.certificate.notAfterMs + 1_000 };
     await fleet.run('40s');
     await installNewRoot(fleet, 'host-1');
+    addUnderNewRoot(fleet, 'host-3');
     await fleet.run('20s');
-    expect(fleet.sentences('host-1')).toEqual([]);
+    for (const name of ['host-1', 'host-3']) expect(fleet.sentences(name)).toEqual([]);
   },
 );
 

@@ -78,6 +78,11 @@ const table = {
     sentence: 'The node does not know its network yet.',
     remedy: 'Ask another node. If the finding stays, check the seeds and the firewall of this node.',
   },
+  'one-reporter': {
+    class: 'unwatched',
+    sentence: 'Only one member says that this machine was left under an old root, and no other node can verify that.',
+    remedy: 'Give the machine the new root, or forget it on that member. If it never existed, revoke that member.',
+  },
   revoked: {
     class: 'unwatched',
     sentence: 'An operator has revoked the node, and so knows of it.',

@@ -4,12 +4,14 @@
  * Such a node cannot verify the records of these machines, and accepting unverified records would let a member invent nodes.
  * So each node that still expects such a machine publishes a report, and a node that does not know the machine derives its
  * finding from that report. The finding has the same key on all nodes, so the senders send one alert.
+ * A member can invent a report, so the finding alerts only if two members agree, or if there is no second member to ask.
  */
-import { type Finding, isExpected, type NodeStatus, printable } from '@starling/contract';
+import { type Finding, groupBy, isExpected, type NodeStatus, printable } from '@starling/contract';
 import { ephemeralKind } from '../../core/ephemeral.js';
 import type { KnownNetwork } from '../../core/feature.js';
 import { completeFinding, type FinderView } from '../../core/finder.js';
 import type { NodeServices } from '../../core/needs.js';
+import { withQuietIf } from '../../core/quiet.js';
 import { untrustedDraftOf } from './findings.js';
 import { type LeftBehind, outagesKind } from './flapping.js';
 
@@ -25,15 +27,18 @@ export function leftBehindOf(network: KnownNetwork, shutdownGraceMs: number): Le
 
 /** The report of an absent node counts too, so that a restart of the only reporter ends no alert. */
 export function leftBehindFindings(view: FinderView, removalOf: NodeServices['removalOf']): Finding[] {
-  const reportsOf = (reporter: NodeStatus): readonly LeftBehind[] =>
-    isExpected(reporter) && !reporter.isUntrusted ? (view.record(outagesKind, reporter.id)?.leftBehind ?? []) : [];
-  const reports = new Map(view.nodes.flatMap((by) => reportsOf(by).map((report) => [report.node, { ...report, by }])));
-  for (const { id } of view.nodes) reports.delete(id);
-  return [...reports.values()].flatMap(({ node, name, hasShutDown, sinceMs, by }) => {
-    if (removalOf(node) !== undefined) return [];
+  const members = view.nodes.filter((node) => isExpected(node) && !node.isUntrusted);
+  const reportsOf = ({ id }: NodeStatus): readonly LeftBehind[] => view.record(outagesKind, id)?.leftBehind ?? [];
+  const known = new Set(view.nodes.map(({ id }) => id));
+  const reports = members.flatMap((by) => reportsOf(by).map((report) => ({ ...report, by })));
+  return [...groupBy(reports, ({ node }) => node).values()].flatMap((group) => {
+    const agreed = group.find(({ name, by }) => group.some((other) => other.name === name && other.by !== by));
+    const { node, name, hasShutDown, sinceMs, by } = agreed ?? group[0];
+    if (known.has(node) || removalOf(node) !== undefined) return [];
     const since = new Date(view.localTime(by.id, sinceMs)).toISOString();
     const clause = `; ${view.nameOf(by.id)} lists it, and can forget it`;
     const draft = { ...untrustedDraftOf(node, name, clause), since, ...(hasShutDown && { id: 'shut-down' }) };
-    return completeFinding(draft, { nameOf: () => printable(name) });
+    const finding = completeFinding(draft, { nameOf: () => printable(name) });
+    return withQuietIf(finding, { 'one-reporter': agreed === undefined && members.length > 2 });
   });
 }
