@@ -12,11 +12,10 @@ export type Random = () => number;
  * How the publisher treats a kind of the application (PROTOCOL 8.8).
  * - `report`: an ordinary record, which is repeated with the credential.
  * - `faults`: what is wrong on this node. A change brings the next sample forward, and makes the node measure often.
- * - `steady`: a large report that a node needs right after its start. Only a renewal of the credential repeats it.
- * - `history`: a report with a schedule and a budget of its own. Only a renewal or a fragmented origin repeats it.
+ * - `steady`: a large report with its own schedule. Only a renewed credential or a fragmented origin repeats it.
  * - `archive`: history that stays current for days, and therefore never shares a bundle with the credential.
  */
-export type KindRole = 'report' | 'faults' | 'steady' | 'history' | 'archive';
+export type KindRole = 'report' | 'faults' | 'steady' | 'archive';
 
 export interface EngineConfig {
   /** Identifies the network, 8 bytes (PROTOCOL 1.2). */

@@ -6,8 +6,8 @@ import { kinds } from './format/released-kinds.js';
 const releasedRoles: ReadonlyMap<number, KindRole> = new Map([
   [kinds.conditions, 'faults'],
   [kinds.notifications, 'report'],
-  [kinds.recap, 'history'],
-  [kinds.increment, 'history'],
+  [kinds.recap, 'steady'],
+  [kinds.increment, 'steady'],
   [kinds.checkTotals, 'steady'],
   [kinds.entrances, 'steady'],
   [kinds.steadyVotes, 'steady'],

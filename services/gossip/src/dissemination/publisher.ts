@@ -424,8 +424,7 @@ export class Publisher {
     this.#republishedAtMs = this.#context.nowMs;
     for (const [kind, payload] of this.#latestRecords) {
       const role = this.#roleOf(kind);
-      const needsRenewal = role === 'steady' || role === 'history';
-      if (role !== 'archive' && (isRenewed || !needsRenewal)) this.#pending.set(kind, payload);
+      if (role !== 'archive' && (isRenewed || role !== 'steady')) this.#pending.set(kind, payload);
     }
     this.#pending.set(kinds.capabilities, this.#capabilities());
     this.#pending.set(kinds.descriptor, encodeDescriptor(this.#descriptor));

@@ -231,7 +231,7 @@ function decodeIncrement(payload: Uint8Array): Increment | null {
 export const incrementKind: RecordKind<Increment> = {
   name: 'increment',
   number: 1_036,
-  role: 'history',
+  role: 'steady',
   priority: 'normal',
   summary: 'The values of the series in the recap of the node since that recap.',
   maxBytes:

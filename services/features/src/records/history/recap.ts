@@ -240,7 +240,7 @@ class LazySeries implements RecapSeries {
 export const recapKind: RecordKind<Recap> = {
   name: 'recap',
   number: 9,
-  role: 'history',
+  role: 'steady',
   priority: 'normal',
   shrinks: firstItemsOf<Recap>('the last day of some metrics', 'series'),
   summary: 'The last day of the main metrics of the node, and its incidents of the last week.',
