@@ -93,28 +93,26 @@ export function withDelay(finding: FindingDraft, { asOf }: FinderView, delayMs: 
   });
 }
 
-function draftOf(node: string, cause: string, details: Details): FindingDraft {
-  return { subject: node, cause, ...details };
-}
-
 /** The time of this finding dates the silence, which may have begun long before the root was replaced. */
 export function untrustedDraftOf(node: string, name: string, clause = ''): FindingDraft {
   const text = untrustedText + clause;
   const statement = { ...statementOfMissing(name), remark: text };
-  return draftOf(node, 'certificate-untrusted', { id: 'missing', severity: 'critical', text, statement });
+  return { subject: node, cause: 'certificate-untrusted', id: 'missing', severity: 'critical', text, statement };
 }
 
 function shutdownFinding(node: NodeStatus, graceMs: number, { nameOf }: FinderView): FindingDraft | null {
   const { id, stopReason, ageSeconds, leftSince, incarnation, sequence } = node;
   if (stopReason !== 'shut-down' || ageSeconds * 1_000 < graceMs) return null;
   const untrusted = `its certificate is no longer trusted: ${untrustedRemedy}`;
-  return draftOf(id, 'shut-down', {
+  return {
+    subject: id,
+    cause: 'shut-down',
     severity: 'critical',
     text: node.isUntrusted ? `shut down, and ${untrusted}` : shutdownText,
     statement: { ...statementOfShutdown(nameOf(id)), ...(node.isUntrusted && { remark: untrusted }) },
     since: leftSince,
     evidence: { incarnation, sequence, ended: 'with-farewell' },
-  });
+  };
 }
 
 /** @param ownSide the machines from which the node may only be cut off; null if nothing suggests a partition */
@@ -137,7 +135,7 @@ function findingsOfNode(node: NodeStatus, ownSide: string | null, view: FinderVi
   const { asOf, nameOf } = view;
   const { id, state, ageSeconds, missingSince, clockOffsetSeconds = 0, isKeyShared = false, unreadable = [] } = node;
   const findings: FindingDraft[] = [];
-  const add = (cause: string, details: Details): void => void findings.push(draftOf(id, cause, details));
+  const add = (cause: string, details: Details): void => void findings.push({ subject: id, cause, ...details });
   const lastRecord = { incarnation: node.incarnation, sequence: node.sequence };
   // Use the same finding id for an absent node, whatever the reason for its absence. Different nodes may know different
   // reasons, and different ids would cause duplicate notifications.
