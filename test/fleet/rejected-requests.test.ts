@@ -74,6 +74,25 @@ it.each([
   await expectTexts(fleet, '6m', /^Warning: requests to shop\.example on web-1 are rejected: \d(\.\d)? % /);
 });
 
+it.each([
+  ['4 % for eight minutes', (minutes: number) => (minutes < 8 ? 0.04 : 0)],
+  ['10 % at first, and half as many each minute', (minutes: number) => 0.1 / 2 ** minutes],
+  ['6 % at first, and half as many every three minutes', (minutes: number) => 0.06 / 2 ** (minutes / 3)],
+])('the requests for stale assets after a good release send nothing: %s', async (_, shareAfter) => {
+  const { fleet, visitors, release } = await startHost();
+  const releasedAtMs = fleet.nowMs;
+  release({ perSecond: 20, brokenStatus: 404 });
+  fleet.every('1s', () => (visitors.brokenShare = shareAfter((fleet.nowMs - releasedAtMs) / 60_000)));
+  await expectTexts(fleet, '17m');
+});
+
+it('a release that keeps rejecting 3 of 100 requests is a warning after a quarter of an hour', async () => {
+  const { fleet, release } = await startHost();
+  release({ perSecond: 20, brokenShare: 0.03, brokenStatus: 404 });
+  await expectTexts(fleet, '14m');
+  await expectTexts(fleet, '4m', /^Warning: requests to shop\.example on web-1 are rejected: [^]*releases\/2\n/);
+});
+
 it('a rise starts the scan that finds an edited file of the router', async () => {
   const { fleet, web, visitors } = await startHost();
   web.editFile('/etc/nginx/conf.d/access.conf');

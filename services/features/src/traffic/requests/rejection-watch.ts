@@ -28,6 +28,8 @@ export interface RejectionMemory extends Readonly<Record<RiseSign, EvidenceState
 
 /** The lowest usual share. A rise then begins at about 2 %. */
 const floor = 0.005;
+/** Browsers ask for stale assets for some minutes after a good release, so a rise below this share must last this long. */
+const smallRise = { share: 0.05, minMs: 15 * 60_000 } as const;
 /** No share is plainly bad, because a site may serve only redirects. So a counter first learns from this many requests. */
 const learningRequests = 100;
 /** The restart of a release may fail a probe for this many steps, and must not hide when the rise began. */
@@ -98,7 +100,10 @@ export class RejectionWatch {
 
   #next(known: EvidenceState, tally: EvidenceStep): EvidenceState {
     if (isLearning(known)) return this.#failingSteps > 0 ? known : withLearned(known, tally);
-    const next = withStep(known, tally, Math.max(floor, shareOf(known.usual)));
+    const stepped = withStep(known, tally, Math.max(floor, shareOf(known.usual)));
+    const isSmall = Math.min(shareOf(stepped.run), shareOf(tally)) < smallRise.share;
+    const mustWait = !known.isOpen && isSmall && tally.endMs - stepped.sinceMs < smallRise.minMs;
+    const next = mustWait ? { ...stepped, isOpen: false } : stepped;
     if (known.isOpen || this.#failingSteps === 0) return next;
     // A probe can get one of the rejections by chance, so the rise waits for the next probe, and keeps its start.
     return this.#failingSteps > restartSteps ? withoutRun(known) : next.isOpen ? known : next;
