@@ -16,7 +16,6 @@ const rule = 'restart-blocked';
 /** Replaces the findings about single nodes. */
 export function withBlockedRestarts(findings: readonly Finding[], view: FinderView): readonly Finding[] {
   const blocked = reportsOf(view, rule).filter(({ facts }) => facts['errorKind'] !== undefined);
-  if (blocked.length === 0) return findings;
   const others = findings.filter(({ cause, node }) => cause !== rule || !blocked.some((one) => one.node.id === node));
   const groups = [...groupBy(blocked, ({ facts }) => facts['errorKind']).values()];
   return [...others, ...groups.map((group) => completeFinding(draftOf(group, view), view))];
