@@ -6,12 +6,12 @@ async function simulateWait(nodes: number, busyMs: number, signal = new AbortCon
   let nowMs = 0;
   await waitForSpareCpu(nodes, signal, (spanMs) => {
     nowMs += spanMs;
-    return Promise.resolve(nowMs > busyMs ? 0.5 : 0.1);
+    return Promise.resolve(nowMs > busyMs ? 0.2 : 0.1);
   });
   return nowMs;
 }
 
-it('the demo starts its next node as soon as half a core is idle', async () => {
+it('the demo starts its next node as soon as a fifth of a core is idle', async () => {
   expect(await simulateWait(50, 0)).toBe(250);
   expect(await simulateWait(50, 2_000)).toBe(2_250);
 });

@@ -3,7 +3,7 @@ import { cpus } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const readingMs = 250;
-const spareCores = 0.4;
+const spareCores = 0.2;
 /**
  * The longest wait. Every node receives the records of every other node, so a larger network needs longer to settle.
  */
