@@ -1,5 +1,5 @@
 /**
- * Ten nodes, first at rest and then scraped. Beside them run a node_exporter that is scraped every 15 s, and a whole Prometheus stack
+ * Ten nodes, first at rest and then scraped. Beside them run a scraped node_exporter, and a whole Prometheus stack
  * for ten machines, if these programs are on the PATH. So do ten nodes that each run in a pod beside 110 pods.
  * Ten nodes of the last release, or of the bundle in `--program`, run at the same time, and so do ten nodes with telemetry only.
  */
