@@ -91,6 +91,14 @@ it('the two zones of the demo are rings that fill their cards on the first scree
   expect((spots[2]?.x ?? 0) - (spots[3]?.x ?? 0)).toBeGreaterThan(100);
 });
 
+it('the sides of a partition on the first screen leave room for a tag between two machines', () => {
+  const places = [placeOf('a', 4), placeOf('b', 4, { side: 1 })];
+  const room = { width: 400, height: 300, maxHeight: 380, folded: new Set<string>(), opened: null };
+  const { spots } = layoutGraph(places, reseat(new Map(), places), room);
+  const [upper, lower] = ['a-0', 'a-3'].map((id) => spots.get(id)?.y ?? Number.NaN);
+  expect(Math.round(Number(lower) - Number(upper))).toBeGreaterThanOrEqual(36);
+});
+
 it('machines glide to their new seats when a place has no spare seat', () => {
   const before = layoutOf(placesOf([5]));
   const after = layoutOf(placesOf([8]));

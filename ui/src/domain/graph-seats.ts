@@ -67,15 +67,16 @@ function seatsOnRing(count: number, { left, top, width, height }: Area): Spot[] 
   const halfWidth =
     rimCount < 2 ? 0 : Math.min(width / 2 - Math.min(70, width / (rimCount < 3 ? 4 : 5.6)), 50 * rimCount);
   if (halfHeight < 0 || height < minLabel.height) return [];
-  // A ring with an odd number of seats has no seat at its bottom, so the ring is stretched to use the whole height.
-  const depth = rimCount % 2 === 0 || rimCount < 3 ? 1 : Math.cos(Math.PI / rimCount);
+  // No seat is at the bottom of a ring, and only an odd number has a seat at the top, so the ring is stretched to the whole height.
+  const depth = rimCount < 3 ? 1 : Math.cos(Math.PI / rimCount);
+  const peak = rimCount % 2 === 0 ? depth : 1;
   const rim = Array.from({ length: rimCount }, (_, index) => {
     const angle = (2 * Math.PI * (index - (rimCount % 2 === 0 ? 0.5 : 0))) / rimCount;
     const across = halfWidth * Math.sin(angle);
     // Two neighbours at the top or bottom of a narrow ring move apart, so that their labels do not touch.
     const minAcross = Math.abs(across) < 1 ? 0 : Math.min(halfWidth, seatSize.width / 2);
     const x = Math.sign(across) * Math.max(Math.abs(across), minAcross);
-    return { x, y: halfHeight * ((2 * (1 - Math.cos(angle))) / (1 + depth) - 1) };
+    return { x, y: halfHeight * ((2 * (peak - Math.cos(angle))) / (peak + depth) - 1) };
   });
   const isLabelAbove = ({ y }: Point): boolean => y < -1;
   const collide = (a: Point, b: Point): boolean =>
