@@ -86,6 +86,14 @@ it.each([
   await expectTexts(fleet, '17m');
 });
 
+it('a scanner that starts together with a good release sends nothing, and hides no bad release', async () => {
+  const { fleet, release } = await startHost();
+  release({ scannerPerSecond: 8 });
+  await expectTexts(fleet, '6m');
+  release({ brokenShare: 0.25, brokenStatus: 405 });
+  await expectTexts(fleet, '5m', /^Warning: requests to shop\.example on web-1 are rejected/);
+});
+
 it('a release that keeps rejecting 3 of 100 requests is a warning after a quarter of an hour', async () => {
   const { fleet, release } = await startHost();
   release({ perSecond: 20, brokenShare: 0.03, brokenStatus: 404 });

@@ -20,6 +20,7 @@ import {
   withoutRun,
   withStep,
 } from './evidence.js';
+import { maxRejections } from './scanners.js';
 
 /** What a node keeps across a restart. */
 export interface RejectionMemory extends Readonly<Record<RiseSign, EvidenceState>> {
@@ -117,7 +118,9 @@ function isLearning({ isOpen, usual }: EvidenceState): boolean {
 function tallyOf(sign: RiseSign, counts: Counts, endMs: number, probeCount: number): EvidenceStep {
   const { requests, rejected, scanned, redirected = 0, ownRejected = 0, ownRedirected = 0, failedAgain } = counts;
   const [ofBackends, ofRouter] = sign === 'rejected' ? [rejected - scanned, ownRejected] : [redirected, ownRedirected];
+  // A scanner is recognized only after its first rejections. Several such clients may be visitors of a page with broken assets.
+  const ofScanner = sign === 'rejected' && scanned > 0 ? maxRejections : 0;
   // Metrics include Starling's own probes. The sites that do not serve explain a router's own answers (own-failures.ts).
-  const excused = probeCount + Math.min(ofRouter, failedAgain);
+  const excused = ofScanner + probeCount + Math.min(ofRouter, failedAgain);
   return { requests: requests - scanned, bad: ofBackends + ofRouter, excused, endMs };
 }

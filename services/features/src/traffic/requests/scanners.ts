@@ -2,7 +2,7 @@
 import { copyOf } from './counts.js';
 
 /** Ten rejections excuse one failure, so this many rejections excuse the two failures with which a stranger counts. */
-const maxRejections = 20;
+export const maxRejections = 20;
 const maxClients = 1_000;
 
 export class Scanners {
