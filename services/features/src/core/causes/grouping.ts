@@ -111,12 +111,9 @@ export function groupFindings(all: readonly Finding[], graph: Graph, options: Gr
   const untestedDisks = disksAwaitingProbes(kept, nowMs, graph);
   const isHarmlessAttempt = harmlessAttemptsIn(kept, context);
   const victims = new Map<Fault, Finding>();
-  const victimsOf = new Map<Fault, Fault[]>();
-  for (const [fault, blamed] of causes) {
-    if (isSuspicion(fault)) continue;
-    victims.set(fault, asVictim(fault, blamed, isHarmlessAttempt, context));
-    if (victimsOf.get(blamed.cause)?.push(fault) === undefined) victimsOf.set(blamed.cause, [fault]);
-  }
+  for (const [fault, blamed] of causes)
+    if (!isSuspicion(fault)) victims.set(fault, asVictim(fault, blamed, isHarmlessAttempt, context));
+  const victimsOf = groupBy(victims.keys(), (victim) => causes.get(victim)?.cause);
   const findings = kept.flatMap((fault): GroupedFinding | [] => {
     if (causes.has(fault)) return victims.get(fault) ?? [];
     const affected = victimsOf.get(fault) ?? [];

@@ -1,5 +1,5 @@
 /** Works out why a finding has vanished. Only some of the reasons mean that the problem is over. */
-import { distinctName, factsOf, type Finding, groupBy, type NodeStatus, qualifiedNameOf } from '@starling/contract';
+import { distinctName, factsOf, type Finding, groupByEach, type NodeStatus, qualifiedNameOf } from '@starling/contract';
 import { kindOf, isAbsence } from '../finding-kinds.js';
 import { finderViewOf, type NetworkSnapshot } from '../finder.js';
 import { watchOfWorkload } from '../../records/kubernetes/watched-workloads.js';
@@ -41,14 +41,8 @@ export function verdictsIn(
   const { findings, inhibited = [], asOf, nodes: members, record = (): undefined => undefined, policy } = observation;
   const inhibitedByKey = new Map(inhibited.map((finding) => [finding.key, finding]));
   const view = finderViewOf({ asOf, nodes: members, record });
-  const bySubject = groupBy(findings, ({ about }) => about);
-  const presentByNode = new Map<string, Finding[]>();
-  for (const finding of findings)
-    for (const node of finding.subject.nodes) {
-      const ofNode = presentByNode.get(node) ?? [];
-      presentByNode.set(node, ofNode);
-      ofNode.push(finding);
-    }
+  const bySubject = groupByEach(findings, ({ about }) => [about]);
+  const presentByNode = groupByEach(findings, ({ subject }) => subject.nodes);
   const commonFaults = new Map(
     // The finding about most machines replaces no finding, so a machine that leaves it has recovered.
     findings

@@ -2,7 +2,7 @@
  * Turns the results of service checks into findings. The states "down", "unreliable", "slow" and "unknown" share the
  * finding id `check:<name>`, so that no "resolved" message is sent just because a fault changes or results are missing.
  */
-import { type Finding, formatTimestamp, listOf, type NodeStatus, unableTo } from '@starling/contract';
+import { type Finding, formatTimestamp, groupByEach, listOf, type NodeStatus, unableTo } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
 import { subjectId } from '../../core/causes/subject.js';
 import { isSelected } from '../../core/policy/selector.js';
@@ -312,13 +312,9 @@ export function hostingNodeOf(check: ServiceCheck, { nodes, record }: FinderView
 }
 
 /** Indexes the nodes by the short names of the node and of its machine, so that no check visits every node. */
-const indexByShortName = derived((nodes: readonly NodeStatus[]): ReadonlyMap<string, readonly NodeStatus[]> => {
-  const index = new Map<string, NodeStatus[]>();
-  for (const node of nodes)
-    for (const key of new Set([shortNameOf(node.name), shortNameOf(node.labels['machine'] ?? node.name)]))
-      if (index.get(key)?.push(node) === undefined) index.set(key, [node]);
-  return index;
-});
+const indexByShortName = derived((nodes: readonly NodeStatus[]): ReadonlyMap<string, readonly NodeStatus[]> =>
+  groupByEach(nodes, ({ name, labels }) => new Set([shortNameOf(name), shortNameOf(labels['machine'] ?? name)])),
+);
 
 /** Returns the part of a host name before its first dot, in lower case. */
 function shortNameOf(name: string): string {

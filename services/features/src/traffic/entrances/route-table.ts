@@ -2,7 +2,7 @@
  * Says where the routes of a cluster send a request. Several namespaces can claim one host name, and a controller that drops
  * one rule passes its requests on to the next rule. So the table also tells whether a request could reach another namespace.
  */
-import { append } from '../../records/kubernetes/agreement.js';
+import { groupBy } from '@starling/contract';
 import type { ClusterRoute, RouteRule } from '../../platform/kubernetes/routes.js';
 import type { Controller } from './controllers.js';
 import { literalPathOf, requestPathOf, splitPattern, withoutQuery } from './names.js';
@@ -32,10 +32,9 @@ export class RouteTable {
 
   /** @param claims an earlier claim wins over an equal later claim */
   constructor(claims: readonly Claim[]) {
-    for (const claim of claims) {
-      const byBeginning = this.#claims.get(claim.host) ?? new Map<string, Claim[]>();
-      this.#claims.set(claim.host, byBeginning);
-      append(byBeginning, beginningOf(claim.rule), claim);
+    for (const [host, ofHost] of groupBy(claims, (claim) => claim.host)) {
+      const byBeginning = groupBy(ofHost, ({ rule }) => beginningOf(rule));
+      this.#claims.set(host, byBeginning);
     }
   }
 
