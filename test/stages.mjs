@@ -264,6 +264,7 @@ export const stages = [
           'test/protocol/simulation/constant-cost.test.ts',
           'test/protocol/simulation/routers.long.test.ts',
           'test/fleet/places.long.test.ts',
+          'test/fleet/network.long.test.ts',
           'test/fleet/many-workloads.long.test.ts',
           'test/fleet/exceptions.long.test.ts',
           'test/fleet/returns.long.test.ts',

@@ -186,9 +186,14 @@ function succeeds(present: Finding, vanished: Finding): boolean {
   const { isDiagnosis = false, isTransient = false, about } = kindOf(present.cause);
   if (isAbsence(present) && isAbsence(vanished)) return !isTransient;
   if (isPortFault(present) && isPortFault(vanished) && present.about === vanished.about) return true;
-  if (!isDiagnosis) return false;
+  if (!isDiagnosis) return isRelocated(present, vanished);
   if (about?.[0] === 'machine') return ['absence', 'network'].includes(kindOf(vanished.cause).class);
   return present.about !== undefined && present.about === vanished.about;
+}
+
+/** Returns true if a fault of the network has grown from a pair to a machine, or has shrunk from a machine to a pair. */
+export function isRelocated({ cause, subject }: Finding, vanished: Finding): boolean {
+  return cause === vanished.cause && (subject.type === 'pair') !== (vanished.subject.type === 'pair');
 }
 
 /** Returns true for a finding that a port is closed, or fails its clients in another way. */

@@ -25,7 +25,7 @@ import {
   silenceOutlastsCause,
 } from './exceptions.js';
 import { compareBadness } from './incident.js';
-import { isPortFault, type Observation, type Verdict, verdictsIn, workloadOf } from './outcome.js';
+import { isPortFault, isRelocated, type Observation, type Verdict, verdictsIn, workloadOf } from './outcome.js';
 import { PastEvents } from './past-events.js';
 import { type Problem, type Problems, rootOf, type SavedProblem } from './problem.js';
 import { Stopwatch } from './stopwatch.js';
@@ -351,6 +351,9 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
   #succeed(problem: Tracked, successor: Tracked | undefined): void {
     const hasCause = problem.cause !== null && rootOf(problem).state !== 'ended';
     if (successor === undefined || !problem.wasSeen || hasCause) return;
+    // A fault of the network that returns to its earlier location leads its incident again.
+    if (rootOf(successor) === problem && isRelocated(successor.finding, problem.finding))
+      this.#passId(this.#release(successor), successor);
     if (rootOf(successor) !== problem) this.#absorb(problem, rootOf(successor));
   }
 

@@ -128,7 +128,13 @@ describe('Verdicts', () => {
 
   it('shows only the host, although its first and its last bad link look like a pair', () => {
     const shown = shownAfter([...repeat(5, oneLink), ...repeat(5, allLinks), ...repeat(10, oneLink), () => false]);
-    expect(shown).toEqual([...repeat(7, ''), ...repeat(8, 'network-loss:node:host-4'), ...repeat(6, '')]);
+    expect(shown).toEqual([...repeat(7, ''), ...repeat(13, 'network-loss:node:host-4'), '']);
+  });
+
+  it('replaces a pair with its host, and the host with the pair, without a gap or an overlap', () => {
+    const shown = shownAfter([...repeat(7, oneLink), ...repeat(5, allLinks), ...repeat(12, oneLink)]);
+    const [ofPair, ofHost] = ['network-loss:pair:host-4:host-5', 'network-loss:node:host-4'];
+    expect(shown).toEqual([...repeat(6, ''), ...repeat(3, ofPair), ...repeat(13, ofHost), ...repeat(2, ofPair)]);
   });
 
   it('shows a pair that lasts for a window', () => {

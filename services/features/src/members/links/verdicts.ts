@@ -1,7 +1,8 @@
 /**
  * Debounces network faults, so that one fault gives one finding. When a node's network goes bad, its peers report that
  * one after another, and the first report alone looks like a fault between just two nodes. So a fault is shown only
- * once its location is stable, and is kept briefly after the reports end.
+ * once its location is stable, and is kept briefly after the reports end. A new location replaces the former location
+ * in one step, so that the tracker sees the fault continue.
  */
 import type { Now } from '@starling/gossip';
 import { isCauseOf, type Verdict } from './blame.js';
@@ -57,23 +58,27 @@ export class Verdicts {
     const nowMs = now.monotonicMs;
     const present = new Set(current.map(idOf));
     const narrow = current.filter(isNarrow).flatMap(({ evidence }) => evidence);
-    for (const [id, entry] of this.#entries) {
-      if (present.has(id)) continue;
+    const unsettled = current.filter((verdict) => this.#entries.get(idOf(verdict))?.isSettled !== true);
+    const absent = [...this.#entries].filter(([id]) => !present.has(id));
+    const fading: Verdict[] = [];
+    for (const [id, entry] of absent) {
       const { fault, place } = entry.verdict;
       // Keep reporting a fault while at least two of its links are still bad. The number of bad links can fall although
       // the fault remains, because nodes replace bad connections, and a new connection has no measurements yet.
       const remaining = narrow.filter((one) => one.fault === fault && isCauseOf(place, one));
       const links = new Set(remaining.map(({ from, to }) => [from.id, to.id].sort().join()));
       if (links.size > 1) entry.seenAtMs = nowMs;
-      if (!entry.isSettled || nowMs - entry.seenAtMs >= this.#windowMs) this.#entries.delete(id);
+      if (entry.isSettled && nowMs - entry.seenAtMs < this.#windowMs) fading.push(entry.verdict);
+      else if (!entry.isSettled || !unsettled.some((next) => overlaps(next, entry.verdict))) this.#entries.delete(id);
     }
-    const fading = [...this.#entries].flatMap(([id, { verdict }]) => (present.has(id) ? [] : verdict));
     for (const verdict of current) {
       const entry = this.#entries.get(idOf(verdict)) ?? { verdict, since: now, seenAtMs: nowMs, isSettled: false };
       this.#entries.set(idOf(verdict), Object.assign(entry, { verdict, seenAtMs: nowMs }));
       if (entry.isSettled) continue;
       if (fading.some((wider) => isRemnant(verdict, wider))) entry.since = now;
       entry.isSettled = nowMs - entry.since.monotonicMs >= this.#settleMs(verdict);
+      for (const [id, former] of absent)
+        if (entry.isSettled && overlaps(verdict, former.verdict)) this.#entries.delete(id);
     }
   }
 
@@ -84,6 +89,10 @@ export class Verdicts {
 }
 
 const widths = { pair: 0, node: 1, zones: 2, zone: 3, network: 4 } as const;
+
+function overlaps(a: Verdict, b: Verdict): boolean {
+  return isRemnant(a, b) || isRemnant(b, a);
+}
 
 function isRemnant(verdict: Verdict, wider: Verdict): boolean {
   return (
