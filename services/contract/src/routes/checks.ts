@@ -201,7 +201,6 @@ const checksResponse = object(
 
 export type CheckInfo = FromSchema<typeof check>;
 export type SiteSpan = FromSchema<typeof span>;
-export type UnwatchedSiteInfo = FromSchema<typeof unwatchedSite>;
 export type ChecksResponse = FromSchema<typeof checksResponse>;
 
 export const listChecks = {
