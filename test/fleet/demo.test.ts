@@ -68,3 +68,23 @@ it('nodes that start during a hang tell the outage, and name the database in the
   const [alert] = await hang('40s');
   expect(alert, fleet.describe()).toContain(`Critical: ${readmeTitle}\n`);
 });
+
+it('a receiver that is added in a restart of all nodes gets no alert about an outage that ended meanwhile', async () => {
+  const { fleet } = await startDemo(true);
+  const database = fleet.machine('node-5').service('database');
+  await fleet.run(learningSeconds * 1_000);
+  database.isBlocked = true;
+  await fleet.until(() => fleet.webhookBodies.length > 0);
+  await fleet.run('5s');
+  for (const { node } of fleet.machines) node.stop();
+  await fleet.run('5s');
+  database.isBlocked = false;
+  const earlier = fleet.webhookBodies.length;
+  for (const { node } of fleet.machines) {
+    node.settings['STARLING_NOTIFY'] = 'slack:http://chat.example/,http://new.example/';
+    node.start();
+  }
+  await fleet.run('100s');
+  const statuses = fleet.webhookBodies.slice(earlier).map(({ status }) => status);
+  expect([...new Set(statuses)], fleet.describe()).toEqual(['ended']);
+});

@@ -267,7 +267,7 @@ describe('an incident', () => {
     await pass(network, 1);
     network.addresses += `,pagerduty:http://other?routing_key=${'k'.repeat(32)}`;
     network.start('sender-0');
-    await pass(network, 30);
+    await pass(network, 100);
     expect(network.receivers.other.told).toEqual(['begun a port-closed:6379']);
     network.set('a', { state: 'alive' });
     await pass(network, 60, port);

@@ -64,6 +64,8 @@ export const notificationTimes = {
    * turns, so that two nodes never send at the same moment.
    */
   startMs: 17_500,
+  /** For this time after a start, an alert from before the restart waits until a fresh result confirms its problem. */
+  confirmationMs: 90_000,
   /**
    * Problems that begin within this time share one message. A problem that lasts less than this time causes no message.
    */
@@ -187,7 +189,7 @@ export class NotificationPlan {
         // A pager opens an alert for a cause, so no sender may go on treating that cause as a mere victim.
         const asCause: KeyChange[] = news === cause ? [[keyOf(news.finding, 'affected'), 'even']] : [];
         const counts = this.#counts.queue([[key, 'odd'], ...asCause], nowMs);
-        return { ...itemOf(news, 'begun', undefined), counts, occurrence, incident: summariesIn(incident)(news) };
+        return { ...lateItemOf(news, 'begun', undefined), counts, occurrence, incident: summariesIn(incident)(news) };
       });
     });
   }
@@ -219,6 +221,11 @@ export class NotificationPlan {
 
   isSilenced({ key }: Finding): boolean {
     return this.#news.get(key)?.isSilenced === true;
+  }
+
+  /** Returns true if the problem may have ended while this node did not run, and the next results will tell. */
+  isUnconfirmed({ key }: Finding, nowMs: number): boolean {
+    return this.#news.get(key)?.isRestored === true && nowMs - this.#startedAtMs < notificationTimes.confirmationMs;
   }
 
   /** Returns true if the problem is over, and the next message about the problem will say so. */

@@ -77,7 +77,6 @@ export class Notifier {
   #newOutlets: readonly Outlet[];
   #sendsFromMs: number;
   #restsUntilMs = 0;
-  #hasAbsentNodes = false;
   #view: SenderView | undefined;
   #conventions = presentConventions;
   #routing: Routing | null = null;
@@ -171,7 +170,6 @@ export class Notifier {
     const { self, network, heartbeat } = this.#options;
     const view = senderViewOf(self.id, network, this.#options.clock.now().wallMs);
     this.#view = view;
-    this.#hasAbsentNodes = view.hasAbsentNodes;
     this.#restsUntilMs = this.#nowMs + restingIntervalMs;
     this.#conventions = view.conventions;
     this.#senderDelay.keepOnly(view.senders);
@@ -384,6 +382,7 @@ export class Notifier {
   #isReady({ debts }: Outlet, announcement: Announcement): boolean {
     const { finding, status } = announcement;
     if (status === 'begun' && this.#plan.isSilenced(finding)) return false;
+    if (status === 'begun' && this.#plan.isUnconfirmed(finding, this.#nowMs)) return false;
     if (this.#wakeUp.doubtsReturn(announcement, this.#options.self.id, this.#view, this.#nowMs)) return false;
     // An alert that has waited for a retry is no longer true if its problem is over. The end will take its place.
     const waitedMs = this.#nowMs - (this.#queuedAtMs.get(announcement) ?? Number.NEGATIVE_INFINITY);
@@ -421,7 +420,7 @@ export class Notifier {
 
   #sendNext(outlet: Outlet): void {
     // If nodes are absent and a message fails, a dead line may be the cause of both.
-    const line = this.#hasAbsentNodes ? outlet.line : undefined;
+    const line = this.#view?.hasAbsentNodes === true ? outlet.line : undefined;
     const isRetry = outlet.queue.lastError !== null && !outlet.queue.isEmpty;
     if (isRetry) this.#options.guard(() => line?.test());
     if (this.#nowMs < this.#sendsFromMs || line?.state === 'returning') return;

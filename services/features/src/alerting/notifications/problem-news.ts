@@ -78,6 +78,8 @@ export class ProblemNews {
   wasSilenced: boolean;
   /** True if people have heard of the problem as a victim of its present incident. */
   wasListed = false;
+  /** True for a problem from before a restart, until this node sees its fault again. A lacking result is no fault. */
+  isRestored: boolean;
   /** The last time at which the first message had a reason to wait. */
   heldAtMs = Number.NEGATIVE_INFINITY;
   readonly flapping: Flapping;
@@ -133,6 +135,7 @@ export class ProblemNews {
     this.toldHarm = saved && finding.harm;
     this.severity = saved === undefined ? finding.severity : toldSeverityOf(saved);
     this.wasSilenced = saved?.wasSilenced === true;
+    this.isRestored = saved !== undefined;
     this.#counts = counts;
     this.#exceptions = exceptions;
     this.#observed = { state, finding };
@@ -239,6 +242,7 @@ export class ProblemNews {
     }
     if (state === 'firing') this.flapping.firedForMs = nowMs - this.#changedAtMs;
     if (state === 'firing') this.#isOnlyCause = finding.isQuiet === true && (this.#isOnlyCause || !isTold);
+    this.isRestored &&= state !== 'firing' || kindOf(finding.cause).isTransient === true;
     this.#hasEndedUntold = this.isListed && (this.#hasEndedUntold || state === 'ended');
     // A problem that returns must not bring the spacing of its former incident to another incident.
     if (state === 'firing' && before.state === 'ended' && !isTold) this.spacing = new Spacing();
