@@ -17,6 +17,7 @@ import { chooseReplaced } from './room.js';
 import { type ReadOptions, SeriesFile, type SlotSeries, type Statistic, type StepRange } from './series-file.js';
 
 export const maxSeries = 2_000;
+export const seriesFiles = { name: 'series-0', maxBytes: fileBytes, content: 'series of this machine' } as const;
 
 /** With the open minute, a power cut loses less than five minutes. */
 const minutesPerSave = 4;
