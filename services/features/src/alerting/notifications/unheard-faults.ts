@@ -21,6 +21,8 @@ import { keyOf, type ToldCounts } from './told-counts.js';
 const keptMs = 3_600_000;
 /** Within this time of the end of a cut, a node has learned the silences that were made on the other side. */
 const learningMs = 10_000;
+/** A node that has just started hears no sender until it has joined, which is no cut. */
+const joiningMs = 30_000;
 
 const hearsNoSender = derived((view: FinderView): boolean => {
   const senders = view.nodes.filter(({ id }) => view.record(notificationsKind, id) !== undefined);
@@ -35,6 +37,7 @@ export class UnheardFaults {
   #faults: readonly { readonly fault: UnheardFault; readonly finding: Finding }[] = [];
   #unheardAtMs = Number.NEGATIVE_INFINITY;
   #heardSinceMs: number | undefined;
+  #startedAtMs: number | undefined;
 
   constructor(counts: ToldCounts, withSilences: FindingResults['withSilences']) {
     this.#counts = counts;
@@ -44,7 +47,8 @@ export class UnheardFaults {
   /** Returns the faults to publish. This node applies the silences, because only its own finding has all that they select. */
   update(ended: Iterable<Problem>, view: FinderView, nowMs: number): readonly UnheardFault[] {
     this.#heardSinceMs = hearsNoSender(view) ? undefined : (this.#heardSinceMs ?? nowMs);
-    if (this.#heardSinceMs === undefined) this.#unheardAtMs = nowMs;
+    this.#startedAtMs ??= nowMs;
+    if (this.#heardSinceMs === undefined && nowMs - this.#startedAtMs >= joiningMs) this.#unheardAtMs = nowMs;
     if (nowMs - this.#unheardAtMs > keptMs) return (this.#faults = []);
     for (const problem of ended) {
       if (!this.#examined.has(problem) && this.#isUnheard(problem, view)) {
