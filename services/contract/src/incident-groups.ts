@@ -136,9 +136,9 @@ export function describeSurroundings(finding: Finding, affected: readonly string
 }
 
 /** Returns the signs of one service, or else what was read of it. A service without a sign may still be at fault. */
-export function describeExamined({ signs, gaps, hasLog }: ExaminedService, withoutSign?: string): string {
+export function describeExamined({ signs, gaps, hasLog }: ExaminedService): string {
   const parts = [...signs, ...(gaps === undefined ? [] : [`not examined (${gaps.join('; ')})`])];
-  const read = withoutSign ?? (hasLog ? 'state, connections and log were read' : 'state and connections were read');
+  const read = hasLog ? 'state, connections and log were read' : 'state and connections were read';
   return parts.join(', ') || `${read}${hasLog ? '' : ' (log not read)'}`;
 }
 

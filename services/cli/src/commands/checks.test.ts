@@ -42,7 +42,7 @@ it('the sites that are not watched are listed with their reasons, and the rest i
     machine: 'web-1',
     reason: 'a request would wake its backend',
   };
-  expect(formatUnwatched({ ...answer, unwatched: { sites: [site, site], omitted: 2 } }, 1)).toMatch(
+  expect(formatUnwatched({ ...answer, unwatched: { sites: [site], omitted: 3 } })).toMatch(
     /^\nNOT WATCHED .*\npdf\.example +nginx on web-1 +a request would wake its backend\n\.{3} and 3 more/,
   );
   expect(formatUnwatched(answer)).toBe('');

@@ -70,16 +70,12 @@ export function formatChecks({ asOf, checks: list, unlisted }: ChecksResponse, s
 }
 
 /** Lists each site that is declared and not watched, with the reason. */
-export function formatUnwatched({ unwatched }: ChecksResponse, maxCount = Number.POSITIVE_INFINITY): string {
+export function formatUnwatched({ unwatched }: ChecksResponse): string {
   if (unwatched === undefined) return '';
-  const rows = unwatched.sites
-    .slice(0, maxCount)
-    .map(({ name, declaredBy, machine, reason }) =>
-      [name, machine === null ? declaredBy : `${declaredBy} on ${machine}`, reason].map(printable),
-    );
-  const count = unwatched.sites.length - rows.length + unwatched.omitted;
-  const hint = rows.length < unwatched.sites.length ? ` (${commandName()} checks lists more)` : '';
-  const rest = count === 0 ? '' : `... and ${count} more${hint}\n`;
+  const rows = unwatched.sites.map(({ name, declaredBy, machine, reason }) =>
+    [name, machine === null ? declaredBy : `${declaredBy} on ${machine}`, reason].map(printable),
+  );
+  const rest = unwatched.omitted === 0 ? '' : `... and ${unwatched.omitted} more\n`;
   return `\n${formatTable([['NOT WATCHED', 'DECLARED BY', 'REASON'], ...rows])}${rest}`;
 }
 

@@ -43,16 +43,10 @@ export class EventTimeline {
     return [...this.#events];
   }
 
-  add(
-    type: TimelineEvent['type'],
-    node: NodeId | null,
-    text: string,
-    now: Now,
-    details: Pick<TimelineEvent, 'conditions' | 'severity'> = {},
-  ): void {
+  add(type: TimelineEvent['type'], node: NodeId | null, text: string, now: Now): void {
     this.followClock(now);
     const name = node === null ? null : this.#nameOf(node);
-    this.addEvent({ type, node, name, time: new Date(now.wallMs).toISOString(), text, ...details });
+    this.addEvent({ type, node, name, time: new Date(now.wallMs).toISOString(), text });
   }
 
   /** If this machine's clock has jumped, shifts the timestamps of all events, so that they keep their age. */

@@ -28,18 +28,15 @@ export class Lookups<Value> {
     return this.#entries.get(key)?.value;
   }
 
-  /**
-   * Forgets all other keys, and requests the answers that are most urgent, and then the oldest. A failed request keeps the
-   * previous answer.
-   */
-  refresh(keys: Iterable<string>, nowMs: number, refreshMsOf = (_key: string): number => this.#limits.refreshMs): void {
+  /** Forgets all other keys, and requests the oldest answers first. A failed request keeps the previous answer. */
+  refresh(keys: Iterable<string>, nowMs: number): void {
     const before = this.#entries;
     this.#entries = new Map();
     for (const key of keys)
       this.#entries.set(key, before.get(key) ?? { askedAtMs: Number.MIN_SAFE_INTEGER, value: undefined });
     const due = [...this.#entries]
-      .filter(([key, { askedAtMs, value }]) => value !== null && nowMs - askedAtMs >= refreshMsOf(key))
-      .sort(([aKey, a], [bKey, b]) => refreshMsOf(aKey) - refreshMsOf(bKey) || a.askedAtMs - b.askedAtMs);
+      .filter(([, { askedAtMs, value }]) => value !== null && nowMs - askedAtMs >= this.#limits.refreshMs)
+      .sort(([, a], [, b]) => a.askedAtMs - b.askedAtMs);
     for (const [key, entry] of due.slice(0, this.#limits.maxRequests - this.#requests)) {
       entry.askedAtMs = nowMs;
       this.#requests += 1;

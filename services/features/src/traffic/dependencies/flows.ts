@@ -88,12 +88,8 @@ export class FlowSorter {
 }
 
 /** Sorts a small table in one step. */
-export function sortIntoFlows(
-  table: readonly TcpSocket[],
-  ownInodes: ReadonlySet<string>,
-  firstClientPort?: number,
-): Flows {
-  return new FlowSorter(table, ownInodes, firstClientPort).add(table).flows;
+export function sortIntoFlows(table: readonly TcpSocket[], ownInodes: ReadonlySet<string>): Flows {
+  return new FlowSorter(table, ownInodes).add(table).flows;
 }
 
 export function emptyFlow(address: string, port: number): GrowingFlow {
