@@ -37,11 +37,5 @@ const shown = computed(() =>
 .gaps {
   display: grid;
   gap: 8px;
-  margin: 0;
-  list-style: none;
-  overflow-wrap: anywhere;
-}
-.gaps p {
-  margin: 0;
 }
 </style>

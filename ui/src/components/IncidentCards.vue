@@ -119,11 +119,11 @@ function open(item: AttentionItem): void {
 </script>
 
 <template>
-  <ul v-if="cards.length > 0" aria-label="Needs attention" class="attention">
+  <ul v-if="cards.length > 0" aria-label="Needs attention" class="stack attention">
     <li
       v-for="(card, index) in cards"
       :key="card.key"
-      class="panel card"
+      class="panel controls card"
       :class="{ major: index === 0 && card.severity !== 'info' }"
       :data-cause="card.findings?.[0]?.cause ?? card.key"
       :data-severity="card.severity"
@@ -140,7 +140,7 @@ function open(item: AttentionItem): void {
             ><SeverityIcon :severity="card.severity" /><span class="visually-hidden">{{ card.severity }}: </span
             >{{ card.title }}</strong
           >
-          <span class="facts">
+          <span class="controls facts">
             <span v-for="note in card.notes" :key="note" class="secondary">{{ note }}</span>
             <span v-if="card.victims.length > 0" data-testid="affected">
               <span class="secondary">{{ card.isProbable ? 'Probably also affected' : 'Also affected' }}: </span>
@@ -159,7 +159,7 @@ function open(item: AttentionItem): void {
             <RowLines :rows="card.reasons" />
           </span>
         </component>
-        <ul v-if="opened === card.key" class="nodes">
+        <ul v-if="opened === card.key" class="controls nodes">
           <li v-for="{ id, name } in card.nodes.slice(0, maxNames)" :key="id">
             <button type="button" class="link" @click="page.node = id">{{ name }}</button>
           </li>
@@ -171,7 +171,7 @@ function open(item: AttentionItem): void {
           <RowLines :rows="card.commands" />
         </div>
       </div>
-      <div v-if="card.incident !== undefined" class="actions">
+      <div v-if="card.incident !== undefined" class="controls actions">
         <SilenceNote :findings="card.findings ?? []" />
         <AcknowledgeButton v-if="isAcknowledgeable(card)" :causes="card.findings ?? []" />
         <IncidentLink class="button" :incident="card.incident">Report</IncidentLink>
@@ -203,15 +203,10 @@ function open(item: AttentionItem): void {
 
 <style scoped>
 .attention {
-  display: grid;
-  grid-template-columns: minmax(0, 1fr);
   gap: 6px;
 }
 .card {
   position: relative;
-  display: flex;
-  flex-wrap: wrap;
-  align-items: center;
   gap: 6px 24px;
   padding: 6px 16px;
   border-left: 3px solid var(--border-strong);
@@ -252,9 +247,6 @@ button.item:hover .title {
 .facts,
 .actions,
 .nodes {
-  display: flex;
-  flex-wrap: wrap;
-  align-items: center;
   gap: 0 20px;
 }
 .actions {

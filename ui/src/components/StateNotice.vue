@@ -62,14 +62,14 @@ const titles = {
 </script>
 
 <template>
-  <p v-if="hasFailed" class="line" role="alert">
+  <p v-if="hasFailed" class="controls line" role="alert">
     An error occurred on this page. Reload it. If that does not help, run <code>starling status</code> in a terminal.
   </p>
-  <p v-if="fallback !== null" class="line stale" role="status" data-testid="fallback">{{ fallback }}</p>
-  <p v-if="network.isTelemetryOnly.value" class="line stale" role="status" data-testid="telemetry-only">
+  <p v-if="fallback !== null" class="controls line stale" role="status" data-testid="fallback">{{ fallback }}</p>
+  <p v-if="network.isTelemetryOnly.value" class="controls line stale" role="status" data-testid="telemetry-only">
     {{ describeTelemetryOnly(network.fromName.value) }}
   </p>
-  <details v-if="disagreement !== null" class="line stale" data-testid="disagreement">
+  <details v-if="disagreement !== null" class="controls line stale" data-testid="disagreement">
     <summary>{{ disagreement.text }}</summary>
     <ul>
       <li v-for="text in disagreement.differences" :key="text">{{ text }}</li>
@@ -92,7 +92,7 @@ const titles = {
       </button>
     </template>
   </Notice>
-  <p v-else-if="status.detail !== null" class="line" :class="status.state">
+  <p v-else-if="status.detail !== null" class="controls line" :class="status.state">
     <span>{{ detail }}</span>
     <button v-for="{ name } in others" :key="name" type="button" class="button" @click="network.showViewOf(name)">
       View from {{ name }}
@@ -102,10 +102,7 @@ const titles = {
 
 <style scoped>
 .line {
-  display: flex;
   flex: none;
-  flex-wrap: wrap;
-  align-items: center;
   gap: 4px 12px;
   min-height: 40px;
   padding: 4px 16px;

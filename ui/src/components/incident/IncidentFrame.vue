@@ -17,7 +17,7 @@ onMounted(() => {
 
 <template>
   <article data-testid="incidents">
-    <header class="head" :class="{ report: isReport }">
+    <header class="padded head" :class="{ report: isReport }">
       <a :href="page.addressOf(null)" @click.exact.prevent="page.node = null">Overview</a>
       <span class="muted" aria-hidden="true">/</span>
       <template v-if="page.incident !== 'all' && page.incident !== null">
@@ -46,10 +46,8 @@ onMounted(() => {
   flex-wrap: wrap;
   align-items: baseline;
   gap: 0 8px;
-  padding: 12px 16px;
   border-bottom: 1px solid var(--border);
   background: var(--surface);
-  overflow-wrap: anywhere;
 }
 .head a:not(:hover) {
   text-decoration: none;

@@ -163,7 +163,7 @@ const lanes = computed(() =>
       </p>
       <div v-for="{ title, events } in lanes" :key="title" class="row lane">
         <h3>{{ title }}</h3>
-        <ol class="events" :data-testid="title.toLowerCase() + '-lane'">
+        <ol class="stack events" :data-testid="title.toLowerCase() + '-lane'">
           <li
             v-for="(event, i) in events"
             :key="i"
@@ -310,8 +310,6 @@ li.row {
   margin-top: 12px;
 }
 .events {
-  display: grid;
-  grid-template-columns: minmax(0, 1fr);
   gap: 4px;
 }
 .events li {

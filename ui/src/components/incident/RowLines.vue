@@ -25,6 +25,5 @@ defineProps<{ rows: readonly IncidentRow[] }>();
   padding: 2px 6px;
   color: var(--text);
   box-decoration-break: clone;
-  user-select: all;
 }
 </style>

@@ -119,7 +119,7 @@ const certificate = computed<Fact[]>(() => {
 </script>
 
 <template>
-  <div class="details">
+  <div class="stack details">
     <div v-if="ended.length > 0" class="sections">
       <section class="wide" aria-label="Past incidents">
         <h2>Past incidents</h2>
@@ -173,8 +173,6 @@ const certificate = computed<Fact[]>(() => {
 
 <style scoped>
 .details {
-  display: grid;
-  grid-template-columns: minmax(0, 1fr);
   gap: 8px;
   margin-top: 20px;
   overflow-wrap: anywhere;

@@ -67,7 +67,7 @@ const areDetailsDue = useTimeout(detailsDelayMs);
 
 <template>
   <article class="machine" data-testid="node-panel">
-    <header class="head">
+    <header class="padded head">
       <div class="title">
         <a :href="page.addressOf(null)" @click.exact.prevent="page.node = null">Overview</a>
         <span class="muted" aria-hidden="true">/</span>
@@ -123,10 +123,8 @@ const areDetailsDue = useTimeout(detailsDelayMs);
 
 <style scoped>
 .head {
-  padding: 12px 16px;
   border-bottom: 1px solid var(--border);
   background: var(--surface);
-  overflow-wrap: anywhere;
 }
 .title {
   display: flex;
