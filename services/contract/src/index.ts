@@ -45,7 +45,7 @@ export * from './versions.js';
 export * from './places.js';
 export * from './zones.js';
 export { differenceTexts, disagreementText, fallbackText } from './viewpoints.js';
-export { knownTitle } from './metric-titles.js';
+export { directions, knownTitle } from './metric-titles.js';
 export { compileValidator, type Schema } from './schema-validator.js';
 export type * from './types.js';
 export { selectMetrics } from './metric-selection.js';

@@ -50,7 +50,7 @@ const titles: Readonly<Record<string, string>> = {
   'nodejs.eventloop.utilization': 'Event loop of Starling busy',
 };
 
-const directions: ReadonlyMap<string, string> = new Map([
+export const directions: ReadonlyMap<string, string> = new Map([
   ['receive', 'received'],
   ['transmit', 'sent'],
 ]);

@@ -10,6 +10,7 @@ import {
   readLogFormat,
   readLogLevel,
   readOneOf,
+  readPath,
   readTable,
   readText,
   setting,
@@ -42,8 +43,6 @@ export class SettingsError extends Error {
   }
 }
 
-const path = readText(/^[^\0]+$/, 'a path');
-
 /** In the order of docs/reference/settings.md. */
 export const gatewaySettingDefinitions = {
   cluster: setting('CLUSTER', 'starling', readClusterName, 'Name of the network, as in the certificates of its nodes.'),
@@ -57,13 +56,13 @@ export const gatewaySettingDefinitions = {
   targetsFile: setting(
     'GATEWAY_TARGETS_FILE',
     null,
-    path,
+    readPath,
     'File with additional nodes, one `name=https://host:port` per line. `*=https://host:port` stands for all nodes at the addresses of this host name. Changes take effect without a restart.',
   ),
   addressFile: setting(
     'GATEWAY_ADDRESS_FILE',
     null,
-    path,
+    readPath,
     'File in which the gateway keeps the last good addresses of its targets, so that it reaches them after a restart while DNS is down.',
   ),
   allowedHosts: setting(
@@ -93,7 +92,7 @@ export const gatewaySettingDefinitions = {
   policyEditor: setting(
     'GATEWAY_POLICY_EDITOR',
     null,
-    path,
+    readPath,
     'Unix socket of the policy editor, through which the web UI edits mutes, checks and rules. compose.yaml and the demo set it.',
   ),
   installation: setting(
@@ -105,7 +104,7 @@ export const gatewaySettingDefinitions = {
   tokenFile: setting(
     'GATEWAY_TOKEN_FILE',
     null,
-    path,
+    readPath,
     'File with a token of at least 16 characters that clients must show. The commands of `starling` read the same variable. Changes take effect without a restart.',
   ),
   tokenScope: setting(
@@ -128,12 +127,12 @@ export const gatewaySettingDefinitions = {
   ),
   certificateDir: requiredSetting(
     'CERTIFICATE_DIR',
-    path,
+    readPath,
     'Directory with tls.crt and tls.key of the gateway. Changes take effect without a restart.',
   ),
   trustDir: requiredSetting(
     'TRUST_DIR',
-    path,
+    readPath,
     'Directory with the trusted roots (every *.crt and *.pem). Changes take effect without a restart.',
   ),
   logLevel: setting('LOG_LEVEL', 'info', readLogLevel, 'Lowest level that is logged.'),

@@ -1,5 +1,5 @@
 /** Parses and validates the messages of the stream. */
-import { schemas, compileValidator, type StreamMessage } from '@starling/contract';
+import { schemas, compileValidator, parseJson, type StreamMessage } from '@starling/contract';
 import { maxNodes } from '../domain/network-view.js';
 
 /** `unknown`: a message type of a later version, to be ignored. `malformed`: an update is lost, so a new snapshot is needed. */
@@ -21,12 +21,7 @@ const isEvent = compileValidator(schemas.timelineEvent);
 const malformed: ParsedMessage = { verdict: 'malformed' };
 
 export function readMessage(text: unknown): ParsedMessage {
-  let value: unknown;
-  try {
-    value = typeof text === 'string' ? JSON.parse(text) : null;
-  } catch {
-    return malformed;
-  }
+  const value = typeof text === 'string' ? parseJson(text) : null;
   if (typeof value !== 'object' || value === null || !('type' in value) || typeof value.type !== 'string')
     return malformed;
   if (!Object.hasOwn(validators, value.type)) return { verdict: 'unknown' };

@@ -4,16 +4,12 @@
  */
 import { decodeLineLabels, describeMissingMachines, type SeriesLine, type SeriesResponse } from '@starling/contract';
 import type { AlertChoice } from './rule-form.js';
-
-export interface TimeSpan {
-  readonly fromMs: number;
-  readonly toMs: number;
-}
+import type { Period } from './view-history.js';
 
 /** What a chart draws. The threshold is null if a line combines several series, and so cannot be compared with it. */
 export interface AlertPreview {
   readonly threshold: number | null;
-  readonly spans: readonly TimeSpan[];
+  readonly spans: readonly Period[];
 }
 
 export interface SingleSeries {
@@ -80,17 +76,17 @@ export function isPartial({ lines, omitted, missing }: SingleSeries, overMinutes
 export function firingSpans(
   lines: SingleSeries['lines'],
   { direction, threshold, overMinutes }: Omit<AlertChoice, 'isCritical'>,
-): TimeSpan[] {
+): Period[] {
   const firing = lines.flatMap(({ fromMs, stepMs, values }) => {
     const length = Math.max(1, Math.round((60_000 * overMinutes) / stepMs));
-    return values.flatMap((_, step): TimeSpan[] => {
+    return values.flatMap((_, step): Period[] => {
       const known = values.slice(Math.max(0, step + 1 - length), step + 1).filter((value) => value !== null);
       const mean = Number((known.reduce((sum, value) => sum + value, 0) / length).toPrecision(10));
       const isFiring = known.length === length && (direction === 'above' ? mean > threshold : mean < threshold);
       return isFiring ? [{ fromMs: fromMs + step * stepMs, toMs: fromMs + (step + 1) * stepMs }] : [];
     });
   });
-  const spans: TimeSpan[] = [];
+  const spans: Period[] = [];
   for (const span of firing.sort((a, b) => a.fromMs - b.fromMs)) {
     const last = spans.at(-1);
     if (last === undefined || span.fromMs > last.toMs) spans.push(span);

@@ -1,10 +1,9 @@
 /** The words and the strips of checks. */
-import { type CheckInfo, type ChecksResponse, declarerOf, type Finding } from '@starling/contract';
+import { type CheckInfo, type ChecksResponse, dayMs, declarerOf, type Finding } from '@starling/contract';
 import { formatSince } from './format.js';
 
 /** What each digit of a strip stands for. */
 const slotResults = ['none', 'passed', 'failed', 'mixed'] as const;
-const dayMs = 86_400_000;
 
 /** Neighbouring slots with the same result. */
 export interface StripRun {

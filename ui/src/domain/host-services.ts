@@ -1,6 +1,6 @@
 /** Turns the record `services` of a host into the rows of its table. */
 import { decodeUnit, type Finding, printable } from '@starling/contract';
-import { cpuText, memoryText } from './service-rows.js';
+import { cpuText, hostTones, memoryText } from './service-rows.js';
 import type { Severity } from './timeline.js';
 
 interface HostService {
@@ -28,14 +28,6 @@ export interface HostServiceRow extends Pick<HostService, 'unit' | 'state' | 'im
   readonly memory: string;
 }
 
-const stateSeverities: Readonly<Record<string, Severity>> = {
-  failed: 'critical',
-  restarting: 'warning',
-  unhealthy: 'warning',
-  paused: 'warning',
-  running: 'good',
-};
-
 /** A service with a finding comes first, and has the severity of that finding whatever its state is. */
 export function hostServiceRows(
   services: readonly HostService[],
@@ -53,7 +45,7 @@ export function hostServiceRows(
       name: printable(decodeUnit(unit).name),
       service: subjectOf(service),
       state,
-      severity: findingOf(service)?.severity ?? stateSeverities[state] ?? 'info',
+      severity: findingOf(service)?.severity ?? hostTones[state] ?? 'info',
       image: printable(image),
       restarts: restarts === null ? '' : String(restarts),
       cpu: cpuText(cpu),

@@ -1,5 +1,5 @@
 /** The words and the time window in which the web UI shows an incident. */
-import { describeFinding, formatSpan, type IncidentInfo, type WholeIncident } from '@starling/contract';
+import { dayMs, describeFinding, formatSpan, type IncidentInfo, type WholeIncident } from '@starling/contract';
 
 const outcomeTexts: Readonly<Record<string, string>> = {
   open: 'still open',
@@ -14,7 +14,6 @@ const outcomeTexts: Readonly<Record<string, string>> = {
 const minMarginMs = 20 * 60_000;
 /** Values that are older than a day have steps of two hours, so an older incident needs a wider window. */
 const minOldMarginMs = 24 * 3_600_000;
-const dayMs = 86_400_000;
 
 /** Such as `30 min 00 s, resolved`. */
 export function describeDuration({ durationSeconds, outcome }: IncidentInfo): string {

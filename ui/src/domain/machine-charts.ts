@@ -1,5 +1,5 @@
 /** Which charts the page of a machine has, and which findings each of them explains. */
-import { type Finding, type MetricInfo, printable } from '@starling/contract';
+import { directions, type Finding, type MetricInfo, printable } from '@starling/contract';
 import { timeLeftIdOf } from '@starling/features';
 import { isRatio, metricTitle } from './format.js';
 import { drawnMetric, shownMetric } from './metric-choice.js';
@@ -104,10 +104,6 @@ const afterDisks: readonly ChartPlan[] = [
 /** As many as there are colours. */
 export const maxLines = 5;
 const mountpointAttribute = 'system.filesystem.mountpoint';
-const directions: ReadonlyMap<string, string> = new Map([
-  ['receive', 'received'],
-  ['transmit', 'sent'],
-]);
 
 type Metric = readonly [id: string, info: MetricInfo];
 

@@ -1,4 +1,5 @@
 /** Places the spans and the events of a report on one time axis. Positions are shares of the axis, from 0 to 1. */
+import { dayMs } from '@starling/contract';
 import { formatDateTime, formatTimeOfDay } from './format.js';
 import { ticksBetween } from './time-axis.js';
 import type { Period } from './view-history.js';
@@ -6,7 +7,6 @@ import type { Period } from './view-history.js';
 const minMarginMs = 60_000;
 /** The axis reaches this far for an event, or for the duration of the incident. More would squeeze the incident. */
 const minLeadMs = 5 * 60_000;
-const dayMs = 86_400_000;
 /** The mean width of a character, and the room around a label. */
 const characterPx = 7;
 const paddingPx = 28;

@@ -8,6 +8,7 @@ import {
   groupBy,
   type HostServicesResponse,
   type ListedWorkload,
+  minuteMs,
   printable,
   type SiteSpan,
 } from '@starling/contract';
@@ -20,7 +21,6 @@ import { type ServiceGraph, serviceNameOf } from './service-graph.js';
 import type { Severity } from './timeline.js';
 
 export const stripMinutes = 30;
-const minuteMs = 60_000;
 /** Nodes measure their services every 30 s, so an older list no longer says what runs now. */
 const freshMs = 150_000;
 
@@ -249,7 +249,7 @@ function startOfMinute(index: number, nowMs: number): number {
   return (Math.floor(nowMs / minuteMs) - (stripMinutes - 1 - index)) * minuteMs;
 }
 
-const hostTones: Readonly<Record<string, Severity>> = {
+export const hostTones: Readonly<Record<string, Severity>> = {
   failed: 'critical',
   restarting: 'warning',
   unhealthy: 'warning',

@@ -1,13 +1,11 @@
 /** The changes of all machines in the last week, or in the longer time that a chart shows, newest first. */
 import { computed, type ComputedRef } from 'vue';
-import type { Change } from '@starling/contract';
+import { type Change, dayMs } from '@starling/contract';
 import { fetchRecentChanges } from '../api/rest.js';
 import { pageTimeMs } from './clock.js';
 import type { HistoryWindow } from './machine-history.js';
 import { usePage } from './page.js';
 import { usePoll } from './poll.js';
-
-const dayMs = 86_400_000;
 
 export function sinceOf(shown?: HistoryWindow): string {
   const { spanMs = 0, endMs = null } = shown ?? {};

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { dayMs } from '@starling/contract';
 import type * as X509 from '@peculiar/x509';
 import { writeFileAtomically } from '../files.js';
+import { pemOfKey } from '../hosts/keys.js';
 import { commandName } from '../installation.js';
 import { CommandError } from '../usage.js';
 
@@ -51,7 +52,7 @@ export async function openAuthority(folder: string, cluster: string): Promise<Ce
       mkdirSync(directory, { recursive: true });
       const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
       const leaf = await makeLeaf(root, keys.publicKey, uri, days);
-      writeFileAtomically(join(directory, 'tls.key'), toPem(keys.privateKey), 0o600);
+      writeFileAtomically(join(directory, 'tls.key'), pemOfKey(KeyObject.from(keys.privateKey)), 0o600);
       writeFileAtomically(join(directory, 'tls.crt'), `${leaf.toString('pem')}\n`, 0o644);
       return { directory };
     },
@@ -85,7 +86,7 @@ export async function makeRoot(folder: string, name: string): Promise<Root> {
       await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
     ],
   });
-  writeFileAtomically(join(folder, 'ca.key'), toPem(keys.privateKey), 0o600);
+  writeFileAtomically(join(folder, 'ca.key'), pemOfKey(KeyObject.from(keys.privateKey)), 0o600);
   writeFileAtomically(join(folder, 'ca.crt'), `${certificate.toString('pem')}\n`, 0o644);
   return { certificate, key: keys.privateKey };
 }
@@ -149,8 +150,4 @@ function serialNumber(): string {
   const bytes = randomBytes(9);
   bytes[0] = 0x01;
   return bytes.toString('hex');
-}
-
-function toPem(key: webcrypto.CryptoKey): string {
-  return KeyObject.from(key).export({ type: 'pkcs8', format: 'pem' }).toString();
 }

@@ -11,7 +11,7 @@
  */
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
-import { parseJson } from '@starling/contract';
+import { dayMs, parseJson } from '@starling/contract';
 import { additionsIn, includesItem, itemsOfPolicy, policyKind, readPolicy } from '@starling/features/policy';
 import { isNodeId } from '@starling/gossip/format';
 import { parseCertificates } from '@starling/runtime/certificates';
@@ -59,7 +59,6 @@ export interface ReplacementResult {
 
 type ReachedHost = KnownHost & { readonly destination: string; readonly report: HostReport };
 
-const dayMs = 86_400_000;
 const archiveFolder = 'replaced';
 
 /** Returns the admitted hosts of the folder. A host whose own `--days` have run out is not admitted again. */

@@ -14,7 +14,6 @@ import {
   isPartial,
   seriesCountOf,
   type SingleSeries,
-  type TimeSpan,
 } from '../../domain/alert-preview.js';
 import { formatDateTime } from '../../domain/format.js';
 import {
@@ -26,13 +25,14 @@ import {
   whereOf,
 } from '../../domain/rule-form.js';
 import { freeNameOf } from '../../domain/setup-steps.js';
+import type { Period } from '../../domain/view-history.js';
 import { pageTimeMs } from '../../stores/clock.js';
 import { useNetwork } from '../../stores/network.js';
 import { usePage } from '../../stores/page.js';
 import { usePolicyEditing } from '../../stores/policy.js';
 import CommandSteps from '../settings/CommandSteps.vue';
 
-const props = defineProps<{ question: AlertQuestion; response: SeriesResponse; period: TimeSpan }>();
+const props = defineProps<{ question: AlertQuestion; response: SeriesResponse; period: Period }>();
 const draft = defineModel<AlertDraft | null>('draft', { default: null });
 const emit = defineEmits<{ preview: [preview: AlertPreview | null]; close: [] }>();
 const page = usePage();

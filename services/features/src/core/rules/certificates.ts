@@ -5,7 +5,7 @@
  * measured against its own lifetime, and the warning then names that authority instead of the node certificate.
  */
 import { X509Certificate } from 'node:crypto';
-import { formatTimestamp } from '@starling/contract';
+import { dayMs, formatTimestamp } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
 import type { ValidityPeriod } from '@starling/gossip/format';
 import { readText, setting } from '@starling/runtime';
@@ -17,7 +17,6 @@ import type { Explanation } from './record.js';
 type OwnCertificate = ReturnType<OwnNode['certificate']>;
 type CertificateHolder = Pick<OwnNode, 'certificate' | 'renewalObstacle'>;
 
-const dayMs = 86_400_000;
 /**
  * A node warns when a quarter of its certificate's lifetime is left. For that calculation, the lifetime is capped at
  * this value, so that the warning comes at most 90 days before the expiry.

@@ -1,12 +1,10 @@
 /** Words the findings about checks and entrances, such as `shop is down: HTTP status 502`. */
-import { formatTimestamp, happened, inState, listOf, type Statement } from '@starling/contract';
+import { dayMs, formatTimestamp, happened, inState, listOf, type Statement } from '@starling/contract';
 import type { FinderView } from '../../core/finder.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import type { Verdict } from '../../core/verdicts/verdict.js';
 import type { CheckPlace, CheckVerdict } from './verdicts.js';
 import { describeFault, describePlace, explainUnknown } from './wording.js';
-
-const dayMs = 86_400_000;
 
 export const unknownState = {
   present: 'has an unknown state',

@@ -1,12 +1,11 @@
 /** Reads a node's values from before the last day, out of its published month and year of history (PROTOCOL 4.20). */
+import { dayMs } from '@starling/contract';
 import { type LongRecap, type LongSpan, longSpans } from '@starling/features/node';
 import type { TimeRange } from '../../network-reader.js';
 import type { PastValues } from './resample.js';
 
 /** Returns a node's month or year of history, converted to this node's clock, or null if there is none. */
 export type LongRecapReader = (span: LongSpan) => LongRecap | null;
-
-const dayMs = 86_400_000;
 
 /**
  * Returns true if a requested time range begins more than a day ago. A range of exactly one day must not count, so

@@ -1,15 +1,9 @@
 /** Reads a node's past values from its published 24-hour history (PROTOCOL 4.11) and from its recent live values. */
-import type { MetricInfo } from '@starling/contract';
+import type { MetricInfo, Span } from '@starling/contract';
 import { type Recap, recapSteps } from '@starling/features';
 import { limits } from '@starling/gossip';
 import type { SampledValues } from './recent-samples.js';
 import { maxCalmGapMs, maxIdleGapMs, type PastValues } from './resample.js';
-
-/** A period between two Unix times. */
-interface Period {
-  readonly fromMs: number;
-  readonly toMs: number;
-}
 
 /**
  * Returns each metric's last hour and last day from a node's published history, optionally only for the given metrics.
@@ -105,7 +99,7 @@ function usualInterval(timesMs: readonly number[]): number {
 }
 
 /** Returns the periods in which the node has values, oldest first. */
-export function measuredPeriods(recap: Recap): Period[] {
+export function measuredPeriods(recap: Recap): Span[] {
   const periods: { fromMs: number; toMs: number }[] = [];
   const add = (fromMs: number, toMs: number) => {
     const last = periods.at(-1);
