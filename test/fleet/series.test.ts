@@ -135,3 +135,26 @@ it.each([
     }
   },
 );
+
+story(
+  'the search finds a Unix time of a text file, and its chart shows the age',
+  { machines: hosts(2) },
+  async ({ fleet }) => {
+    const metric = 'backup_last_success_timestamp_seconds';
+    const host = fleet.machine('host-2');
+    host.files.write(
+      `${textFileFolder}/backup.prom`,
+      `${metric}{disk="a"} ${Math.floor(host.wallMs() / 1_000) - 7_200}\n`,
+    );
+    await fleet.run('3m');
+    const { metrics } = await fleet.api('listSeries', { query: { search: metric }, from: 'host-1' });
+    expect(metrics).toMatchObject([{ name: `${metric}:age`, unit: 's', labels: [{ name: 'disk', values: ['a'] }] }]);
+    const { lines } = await fleet.api('getSeries', { query: { metric: `${metric}:age`, from: '10m' }, from: 'host-1' });
+    expect(lines).toMatchObject([{ name: 'host-2' }]);
+    expect(lines[0]?.values.at(-2)).toBeGreaterThan(7_260);
+    expect(lines[0]?.values.at(-2)).toBeLessThan(7_380);
+    expect((await runCommand(host, ['history', 'host-2', '--metric', metric, '--by', 'none'])).output).toContain(
+      `${metric}:age`,
+    );
+  },
+);

@@ -61,6 +61,8 @@ const title = computed(() => {
   const name = question.value?.metric ?? '';
   return printable(metrics.value.find((metric) => metric.name === name)?.title ?? name);
 });
+/** A rule on the age of a Unix time needs the field `measure`, which the form cannot write. */
+const isAge = computed(() => question.value?.metric.endsWith(':age') === true);
 
 const site = (): string | null => question.value && siteOfChart(question.value);
 const pastOfSite = useServicePast(site, () => timeWindow.value).answer;
@@ -109,10 +111,16 @@ onMounted(() => scrollTo(0, 0));
         <RangeBar :range="range" />
       </template>
       <template #actions="{ question: asked, response, period }">
-        <button type="button" class="button" :aria-expanded="wantsAlert" @click="wantsAlert = !wantsAlert">
+        <button
+          v-if="!isAge"
+          type="button"
+          class="button"
+          :aria-expanded="wantsAlert"
+          @click="wantsAlert = !wantsAlert"
+        >
           Alert me…
         </button>
-        <Teleport v-if="wantsAlert && alertPlace" :to="alertPlace">
+        <Teleport v-if="wantsAlert && alertPlace && !isAge" :to="alertPlace">
           <AlertMe
             v-model:draft="alertDraft"
             :question="asked"

@@ -9,14 +9,14 @@
  *
  *     starling history --metric starling.service.memory.usage --by service --since 24h
  */
-import { formatCount } from '@starling/contract';
-import type { Result } from '@starling/gossip';
+import { formatCount, isTimestamp, unixSecondsOf } from '@starling/contract';
+import { metricId, type Result } from '@starling/gossip';
 import { setting } from '@starling/runtime';
 import { noteBlindSpot } from '../../core/blind-spots.js';
 import type { FeatureContext, Provider } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { decodePageQuestion } from '../../core/replicated/handover-payloads.js';
-import type { StoredSeries } from '../../core/series.js';
+import type { RecordedValue, StoredSeries } from '../../core/series.js';
 import { consumerSettings } from '../../platform/machine/settings.js';
 import { Asker } from './asker.js';
 import { seriesHandlers } from './handlers.js';
@@ -76,8 +76,9 @@ export const seriesFeature: Provider<
       },
       onRecorded: (values, isComplete, gaps) => {
         const { wallMs, monotonicMs } = clock.now();
+        const stored = values.map((value) => withTimeAsAge(value, wallMs));
         // All machines use the time of most nodes, so that a machine with a wrong clock fits into a chart.
-        store.record(values, isComplete, { wallMs: wallMs - (clock.errorMs?.() ?? 0), monotonicMs }, gaps);
+        store.record(stored, isComplete, { wallMs: wallMs - (clock.errorMs?.() ?? 0), monotonicMs }, gaps);
         if (isComplete) noteObstacles(context, store);
       },
       onEvent: (event, now) => {
@@ -92,6 +93,14 @@ export const seriesFeature: Provider<
     };
   },
 };
+
+/** The store keeps four digits, which cannot tell two Unix times apart. So it gets their age as the metric `NAME:age`. */
+function withTimeAsAge(recorded: RecordedValue, wallMs: number): RecordedValue {
+  if (recorded.value < 1e9 || !isTimestamp(recorded.value, recorded.unit, recorded.metric.name)) return recorded;
+  const metric = { ...recorded.metric, name: `${recorded.metric.name}:age`, unit: 's' };
+  const value = wallMs / 1_000 - unixSecondsOf(recorded.value);
+  return { ...recorded, id: metricId(metric), metric, unit: metric.unit, value };
+}
 
 function noteObstacles(context: FeatureContext, { obstacles: { refusal, error }, capacity }: SeriesStore): void {
   const what = 'the past of some series';

@@ -1,5 +1,5 @@
 /** Keeps a year of this node's series in up to ten files. A file is added when the others are full and the disk has room. */
-import { groupBy, isTimestamp } from '@starling/contract';
+import { groupBy } from '@starling/contract';
 import { metricId, type Now } from '@starling/gossip';
 import type { BlockStorage } from '../../../core/block-storage.js';
 import { type MeasurementGaps, noGaps, type RecordedValue } from '../../../core/series.js';
@@ -213,9 +213,8 @@ export class SeriesStore {
     const cached = this.#byValue.get(recorded);
     if (cached === null) return this.#refuse(recorded, this.#refusal ?? 'long-labels');
     if (cached !== undefined && this.#all.has(cached)) return cached;
-    const { metric, unit, value, isPrivate } = recorded;
-    // Four digits cannot tell two Unix times apart.
-    if (isPrivate || isTimestamp(value, unit, metric.name)) return undefined;
+    const { unit, isPrivate } = recorded;
+    if (isPrivate) return undefined;
     const series = this.#byKey.get(keyOf(recorded.id, unit)) ?? (mayAdmit ? this.#admit(recorded, nowMs) : undefined);
     if (series !== undefined) this.#byValue.set(recorded, series);
     return series;
