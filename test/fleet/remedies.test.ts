@@ -1,6 +1,7 @@
 /** The remedies of `starling doctor` close its gaps, and the first message, `status` and `doctor` agree on their number. */
 import { expect, it } from 'vitest';
 import { argumentsOf, stepsIn } from '../support/printed-commands.js';
+import { policyFileError } from '../../services/cli/src/policy/applying.js';
 import { MadeUpCluster } from './rig/cluster.js';
 import { Fleet } from './rig/fleet.js';
 import { controller } from './rig/ingress.js';
@@ -85,4 +86,22 @@ it('on Kubernetes, each edit of the policy is one helm upgrade, and so is the ad
   }
   await fleet.run('330s');
   expect((await starling('doctor')).output).toMatch(nothingLeft);
+});
+
+it("a pod that still awaits the chart's first policy is not taken for a machine outside the release", async () => {
+  const policyFile = '/etc/starling/policy/policy';
+  const settings = { STARLING_OPERATOR_KEYS: '', STARLING_POLICY: policyFile, HELM_RELEASE_OF_STARLING: 'ops/watch' };
+  const { fleet } = await MadeUpCluster.start({ settings, warmUp: '10s' });
+  for (const { files } of fleet.machines) files.write(policyFile, '{}');
+  // Each kubelet updates the mounted file at its own time.
+  fleet.machine('node-1').files.write(policyFile, 'checks: { db: tcp://db:1 }');
+  await fleet.run('20s');
+  const advice = async (): Promise<string> => policyFileError(await fleet.api('getPolicy', { from: 'node-1' })).message;
+  expect(await advice()).toContain('--set-file');
+
+  const { node } = fleet.machine('node-3');
+  delete node.settings['STARLING_POLICY'];
+  node.restart();
+  await fleet.run('20s');
+  expect(await advice()).toContain('policy=null');
 });

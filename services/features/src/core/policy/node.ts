@@ -234,7 +234,9 @@ function describePolicy(
     if (hasReceived && !status?.error) return [];
     if (state !== 'alive') return pendingFor('absent');
     if (hasReceived) return pendingFor('error', status?.error);
-    return pendingFor(status?.source === 'file' ? 'other-file' : 'unconfirmed');
+    // Kubernetes fills the empty policy file of each pod at its own time, up to about a minute apart.
+    const hasEmptyFile = ownStatus.source === 'file' && status?.source === 'none' && status.watchesFile;
+    return pendingFor(status?.source === 'file' || hasEmptyFile ? 'other-file' : 'unconfirmed');
   });
   const { source, received, applied, error } = ownStatus;
   const needsFile = source === 'file' || (path !== null && operatorKeys.length === 0);
