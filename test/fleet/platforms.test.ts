@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { runsEverything } from '../support/repetitions.js';
 import { MadeUpCluster } from './rig/cluster.js';
 import { ControllerCounts } from './rig/controller-counts.js';
-import { controller, type Site } from './rig/ingress.js';
+import { controller, type FirewallOutcome, type Site } from './rig/ingress.js';
 import { Story } from './rig/story.js';
 import type { Duration } from './rig/time.js';
 
@@ -85,10 +85,11 @@ if (runsEverything)
     },
   );
 
-function startFirewalled(replicas: number): Promise<MadeUpCluster> {
+function startFirewalled(replicas: number, outcome: FirewallOutcome = 'connect-timeout'): Promise<MadeUpCluster> {
   return startShop('2m', (cluster) => {
     cluster.isPortOpen = (port): boolean => port > 1_024;
     cluster.ingress.podPort = 80;
+    cluster.ingress.firewallOutcome = outcome;
     cluster.workload(controller).replicas = replicas;
   });
 }
@@ -112,6 +113,20 @@ it('a site is well although each machine reaches only some pods of its controlle
   await cluster.fleet.run('50s');
   expect(await gapsOf(cluster, 'router-blocked')).toEqual([]);
 });
+
+it.for([
+  ['refused', 2, 'node-1,node-2'],
+  ['unreachable', 3, 'node-1,node-2,node-3'],
+] as const)(
+  'a firewall that rejects (%s) some of %i pods of a controller is a gap, and an outage is told',
+  async ([outcome, replicas, machines]) => {
+    const cluster = await startFirewalled(replicas, outcome);
+    expect(await textsAfter(cluster, '3m')).toEqual([]);
+    expect(await gapsOf(cluster, 'router-blocked')).toEqual([`router ${controller} on ${machines}`]);
+    cluster.network.faults.set('shop/web', 'errors');
+    await new Story(cluster.fleet).expectMessages([/^Critical: shop\.example is down/]);
+  },
+);
 
 it('a controller without a ready pod is no gap, and its site is still requested there', async () => {
   const cluster = await startShop('40s', (fresh) => (fresh.workload(controller).replicas = 0));

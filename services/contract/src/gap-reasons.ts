@@ -96,7 +96,7 @@ const table = {
   },
   'router-blocked': {
     class: 'obstacle',
-    text: 'connections to its pods time out, so the requests skip it',
+    text: 'connections to its pods fail, so the requests skip it',
     remedy:
       "Open the ports of the router's pods between all machines, and admit Starling's pods in its NetworkPolicy (docs/operate/platforms.md).",
   },

@@ -99,7 +99,12 @@ function probesOf(others: Probes, cluster: MadeUpCluster, machine: Machine, proc
   };
   const probeSite: Probes['probe'] = async (request) => {
     const { host } = request.target;
-    if (host === controllerAddress && isFirewalled(cluster, machine)) return timeOut(request);
+    if (host === controllerAddress && isFirewalled(cluster, machine)) {
+      const outcome = cluster.ingress.firewallOutcome;
+      return outcome === 'connect-timeout'
+        ? timeOut(request)
+        : { outcome, status: 0, durationMs: 1, certificate: null };
+    }
     if (request.target.protocol === 'tcp') return connect(request);
     cluster.fleet.probes.push({ atMs: cluster.fleet.nowMs, from: machine.name, request });
     const way = host === controllerAddress ? 'answer' : 'answerDirectly';

@@ -24,6 +24,8 @@ export const controller = 'ingress/traefik';
 
 const ingressRouteName = 'storefront';
 
+export type FirewallOutcome = 'connect-timeout' | 'refused' | 'unreachable';
+
 export interface Site {
   /** The Service, which also names the Ingress. */
   readonly service: string;
@@ -57,6 +59,8 @@ export class MadeUpIngress {
   controller: string = controller;
   /** The port at which the pods of the controller listen. */
   podPort = 8_000;
+  /** What a connection meets at a firewall, which drops the packets or rejects them. */
+  firewallOutcome: FirewallOutcome = 'connect-timeout';
   /** The machines whose connections to the controller all time out. */
   readonly cutOffMachines = new Set<string>();
   /** The class of all Ingresses, and the address that their statuses have. */

@@ -19,7 +19,7 @@ import { entrancesKind, maxListedControllers } from '../../records/entrances/rec
 const reason = 'router-blocked';
 const connectionCount = 16;
 /** A busy machine may lose a single connection. */
-const minTimeouts = 2;
+const minFailures = 2;
 const timeoutMs = 3_000;
 /** A blocked path is noticed within the outage that every site is allowed. */
 const testIntervalMs = 30_000;
@@ -91,13 +91,16 @@ export class ControllerPaths {
       ),
     );
     const isOpen = results.every(({ outcome }) => outcome === 'passed');
-    const hasTimeouts = results.filter(({ outcome }) => outcome === 'connect-timeout').length >= minTimeouts;
+    // A passed connection proves that the Service has a ready pod, so the other connections may have met a rejecting firewall.
+    const hasPod = results.some(({ outcome }) => outcome === 'passed');
+    const failures = hasPod ? ['connect-timeout', 'refused', 'unreachable'] : ['connect-timeout'];
+    const hasFailures = results.filter(({ outcome }) => failures.includes(outcome)).length >= minFailures;
     // A Service without a ready pod says nothing about the path. Linux limits its ICMP refusals, so most attempts time out.
-    const isRefused = results.some(({ outcome }) => outcome === 'refused');
-    if (this.#paths.get(controller) !== path || isRefused || (!isOpen && !hasTimeouts)) return;
+    const mayLackPod = !hasPod && results.some(({ outcome }) => outcome === 'refused');
+    if (this.#paths.get(controller) !== path || mayLackPod || (!isOpen && !hasFailures)) return;
     const isDoubted = path.testedAtMs - path.doubtedAtMs <= doubtMs;
     if (isOpen && !isDoubted) watchedSourcesOf(context, 'path').add(controller);
-    path.isBlocked = hasTimeouts && (path.isBlocked || isDoubted || !this.#mayBeOutage(controller));
+    path.isBlocked = hasFailures && (path.isBlocked || isDoubted || !this.#mayBeOutage(controller));
     noteBlindSpot(context, subjectOf(controller), path.isBlocked ? gapReasonOf(reason).text : null, reason);
   }
 
