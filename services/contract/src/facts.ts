@@ -86,6 +86,8 @@ export interface Facts {
   readonly course?: 'recurring' | 'paused';
   /** By how much the clock of a machine is ahead of the other clocks. */
   readonly clockOffsetSeconds?: number;
+  /** The zone or the two zones of a fault of the network, separated by a comma. */
+  readonly zones?: string;
   /** The id of a node that has lost all its peers. */
   readonly isolatedNode?: string;
   /** The incarnation and the sequence number of the last record of an absent node. */

@@ -1,4 +1,4 @@
-import type { NodeStatus } from '@starling/contract';
+import type { Finding, NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
 import { kindOf } from '../finding-kinds.js';
@@ -54,4 +54,37 @@ it.each([
   const nodeOf = (id: string) => ({ id, incarnation: 1, state: 'alive' }) as NodeStatus;
 
   expect(verdictsIn(observation, nodeOf)(findingOf('db', 'service-waiting', { evidence })).state).toBe(state);
+});
+
+/** Returns the loss at a location such as `zone a,b` or `pair a1,b1`. The first letter of a node is its zone. */
+function lossAt(location: string): Finding {
+  const [type, names = ''] = location.split(' ');
+  const nodes = type === 'node' || type === 'pair' ? names.split(',') : [];
+  return findingOf(type === 'node' ? names : '', `network-loss:${location}`, {
+    cause: 'network-loss',
+    subject: { type, nodes } as Finding['subject'],
+    evidence: type === 'zone' ? { zones: names } : {},
+  });
+}
+
+it.each([
+  ['pair a1,b1', 'zone a,b', 'inhibited'],
+  ['pair a1,a2', 'zone a', 'inhibited'],
+  ['node a1', 'zone a', 'inhibited'],
+  ['node b1', 'zone a,b', 'inhibited'],
+  ['zone a', 'zone a,b', 'inhibited'],
+  ['node a1', 'network', 'inhibited'],
+  ['pair a1,a2', 'zone a,b', 'ended'],
+  ['node c1', 'zone a,b', 'ended'],
+  ['zone a,c', 'zone a,b', 'ended'],
+  ['zone a', 'zone b', 'ended'],
+  ['node a1', 'node a2', 'ended'],
+])('of the losses at %s and at %s, the loss that vanishes first is %s', (first, second, state) => {
+  const nodeOf = (id: string) => ({ id, state: 'alive', labels: { zone: id.charAt(0) } }) as unknown as NodeStatus;
+  const stateOf = (vanished: string, present: string): string => {
+    const observation = { findings: [lossAt(present)], nodes: [], asOf: { node: 'a1', name: 'a1', time: '' } };
+    return verdictsIn(observation, nodeOf)(lossAt(vanished)).state;
+  };
+
+  expect([stateOf(first, second), stateOf(second, first)]).toEqual([state, state]);
 });

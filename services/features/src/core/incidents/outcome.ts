@@ -10,6 +10,7 @@ import { withdrawalOf, withdrawalsKind } from '../rules/withdrawals.js';
 import { isOfMostMachines } from '../causes/most-machines.js';
 import { parseSubject, subjectId } from '../causes/subject.js';
 import { isOfRemovedCheck } from '../policy/removed-check.js';
+import { overlapsArea } from './areas.js';
 import type { ProblemEnd, Removal } from './problem.js';
 import { verdictOnRequests } from './request-outcome.js';
 
@@ -62,7 +63,8 @@ export function verdictsIn(
     const isBack = isAbsence(vanished) && nodeOf(node)?.state === 'alive' && !hasNoNewRecord(vanished, nodeOf(node));
     const successor =
       others.find((other) => succeeds(other, vanished) && !(isBack && other.cause === 'overloaded')) ??
-      (subject.type === 'network' ? undefined : commonFaults.get(faultOf(vanished)));
+      (subject.type === 'network' ? undefined : commonFaults.get(faultOf(vanished))) ??
+      findings.find((other) => isRelocated(other, vanished) && overlapsArea(other, vanished, nodeOf));
     if (successor !== undefined) return { state: 'inhibited', byKey: successor.key };
     const nodes = subject.nodes.map(nodeOf);
     if (nodes.length > 0 && (isOfSingleNodes ? nodes.some(isRemoved) : nodes.every(isRemoved)))
@@ -191,9 +193,10 @@ function succeeds(present: Finding, vanished: Finding): boolean {
   return present.about !== undefined && present.about === vanished.about;
 }
 
-/** Returns true if a fault of the network has grown from a pair to a machine, or has shrunk from a machine to a pair. */
+/** Returns true if a fault of the network may have grown or shrunk to another location, as from a pair to a machine. */
 export function isRelocated({ cause, subject }: Finding, vanished: Finding): boolean {
-  return cause === vanished.cause && (subject.type === 'pair') !== (vanished.subject.type === 'pair');
+  const hasOtherExtent = subject.type !== vanished.subject.type || subject.type === 'zone';
+  return cause === vanished.cause && hasOtherExtent && /^network-(loss|delay|cut|mtu)$/.test(cause);
 }
 
 /** Returns true for a finding that a port is closed, or fails its clients in another way. */
