@@ -69,7 +69,7 @@ it('nodes that start during a hang tell the outage, and name the database in the
   expect(alert, fleet.describe()).toContain(`Critical: ${readmeTitle}\n`);
 });
 
-it('a receiver that is added in a restart of all nodes gets no alert about an outage that ended meanwhile', async () => {
+it('a receiver that is added in a restart of all nodes gets only the end of an outage that ended meanwhile', async () => {
   const { fleet } = await startDemo(true);
   const database = fleet.machine('node-5').service('database');
   await fleet.run(learningSeconds * 1_000);
@@ -87,4 +87,7 @@ it('a receiver that is added in a restart of all nodes gets no alert about an ou
   await fleet.run('100s');
   const statuses = fleet.webhookBodies.slice(earlier).map(({ status }) => status);
   expect([...new Set(statuses)], fleet.describe()).toEqual(['ended']);
+  const ends = fleet.webhookBodies.slice(earlier).flatMap(({ text }) => text.split('\n'));
+  expect(ends).toContainEqual(expect.stringMatching(/^Resolved: shop works again after \d\d s\. It was down/));
+  expect(ends.join()).not.toContain('has a result again');
 });

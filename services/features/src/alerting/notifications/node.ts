@@ -151,6 +151,9 @@ async function startSender(context: Context, page: KnownPage, behindCut: BehindC
   const heartbeat =
     heartbeatAddress && new Heartbeat(self.id, () => client.call(heartbeatAddress), clock.now().monotonicMs);
   const state = await context.state(notificationState);
+  // A new sender may end an outage that another sender has announced, so it continues the checks from its incident log.
+  for (const finding of state.loaded ? [] : context.problems.interrupted())
+    if (finding.key.startsWith('network/check:')) context.problems.resume({ finding });
   const notifier = new Notifier({
     ...context,
     problems: behindCut.problems,
