@@ -9,7 +9,7 @@ import { type Problem, rootOf } from '../../core/incidents/problem.js';
 import { keyOf, type ToldCounts } from './told-counts.js';
 
 /** Senders that do not stall announce a fault within this time. */
-const minDurationMs = 30_000;
+export const minDurationMs = 30_000;
 /** A stall or a cut alone can cause the findings of these classes. */
 const doubtfulClasses: readonly string[] = ['absence', 'network', 'monitoring'];
 

@@ -1,9 +1,11 @@
 import { describeFinding, type NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
+import { findingOf } from '../../../../../test/support/findings.js';
 import { finderViewOf, type NetworkSnapshot } from '../../core/finder.js';
+import type { Problem } from '../../core/incidents/problem.js';
 import type { UnheardFault } from '../../records/cut-record.js';
 import { keyOf, ToldCounts } from './told-counts.js';
-import { HandedInFaults } from './unheard-faults.js';
+import { HandedInFaults, UnheardFaults } from './unheard-faults.js';
 
 const outage: UnheardFault = {
   node: '',
@@ -42,4 +44,45 @@ it('a member cannot repeat a shared fault with the help of a report that has bee
   expect(sentencesOf({ liar: outage, shop: outage }, counts)).toHaveLength(1);
   counts.onDelivered({ [keyOf(outage)]: 2 }, 0);
   expect(sentencesOf({ liar: { ...outage, messageCount: 2 }, shop: outage }, counts)).toEqual([]);
+});
+
+/**
+ * Returns how many faults a node hands in that starts at second 0. The node has last heard the sender at `lostAt`, and hears
+ * the sender again at `joinedAt`. Its critical fault lasts from `faultAt` to second 70, and has had no message.
+ */
+function countHandedIn({ lostAt, joinedAt, faultAt }: Record<'lostAt' | 'joinedAt' | 'faultAt', number>): number {
+  const finding = findingOf('shop', 'memory-used', { severity: 'critical' });
+  const problem = {
+    finding,
+    worst: finding,
+    start: { atMs: 1_000 * faultAt },
+    durationMs: 1_000 * (70 - faultAt),
+    end: { outcome: 'resolved' },
+    cause: null,
+  } as Problem;
+  const unheard = new UnheardFaults(new ToldCounts(), (findings) => [...findings]);
+  let faults: readonly UnheardFault[] = [];
+  for (let second = 0; second <= 120; second++) {
+    const sender =
+      second < joinedAt ? { state: 'suspect', ageSeconds: second - lostAt } : { state: 'alive', ageSeconds: 0 };
+    const view = finderViewOf({
+      asOf: { node: 'shop', name: 'shop', time: '2027-01-04T10:00:00Z' },
+      nodes: [{ id: 'vps', name: 'vps', labels: {}, ...sender }],
+      record: () => ({}),
+    } as unknown as NetworkSnapshot);
+    faults = unheard.update(second < 70 ? [] : [problem], view, 1_000 * second);
+  }
+  return faults.length;
+}
+
+it('a node that joins soon after its start hands in no fault from the time before it has joined', () => {
+  expect(countHandedIn({ lostAt: -10, joinedAt: 20, faultAt: 5 })).toBe(0);
+});
+
+it.each([45, 90])('a node that needs %i s to join hands in no fault that the sender has seen earlier', (joinedAt) => {
+  expect(countHandedIn({ lostAt: -10, joinedAt, faultAt: -180 })).toBe(0);
+});
+
+it.each([5, -180])('a node that starts behind a cut hands in a fault that began there at second %i', (faultAt) => {
+  expect(countHandedIn({ lostAt: -600, joinedAt: 90, faultAt })).toBe(1);
 });

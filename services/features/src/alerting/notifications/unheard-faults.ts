@@ -14,7 +14,7 @@ import { derived } from '../../records/derived.js';
 import { notificationsKind } from '../../records/notification-records.js';
 import { isHeard } from '../../records/side.js';
 import { needsLine } from './broken-line.js';
-import { deservesMessage, isDoubtful, isUntold, type MissedProblem } from './missed-faults.js';
+import { deservesMessage, isDoubtful, isUntold, minDurationMs, type MissedProblem } from './missed-faults.js';
 import { keyOf, type ToldCounts } from './told-counts.js';
 
 /** A fault that no sender has announced within this time of the end of the cut is dropped. */
@@ -36,6 +36,8 @@ export class UnheardFaults {
   readonly #examined = new WeakSet<Problem>();
   #faults: readonly { readonly fault: UnheardFault; readonly finding: Finding }[] = [];
   #unheardAtMs = Number.NEGATIVE_INFINITY;
+  /** A fault that began before this time is older than this process, and a sender has had the time to announce it. */
+  #earliestStartMs = Number.NEGATIVE_INFINITY;
   #heardSinceMs: number | undefined;
   #startedAtMs: number | undefined;
 
@@ -48,7 +50,11 @@ export class UnheardFaults {
   update(ended: Iterable<Problem>, view: FinderView, nowMs: number): readonly UnheardFault[] {
     this.#heardSinceMs = hearsNoSender(view) ? undefined : (this.#heardSinceMs ?? nowMs);
     this.#startedAtMs ??= nowMs;
-    if (this.#heardSinceMs === undefined && nowMs - this.#startedAtMs >= joiningMs) this.#unheardAtMs = nowMs;
+    if (this.#heardSinceMs === undefined && nowMs - this.#startedAtMs >= joiningMs) {
+      const ages = view.nodes.flatMap(({ id, ageSeconds }) => (view.record(notificationsKind, id) ? ageSeconds : []));
+      this.#earliestStartMs = Math.min(this.#startedAtMs, nowMs - 1_000 * Math.min(...ages) - minDurationMs);
+      this.#unheardAtMs = nowMs;
+    }
     if (nowMs - this.#unheardAtMs > keptMs) return (this.#faults = []);
     for (const problem of ended) {
       if (!this.#examined.has(problem) && this.#isUnheard(problem, view)) {
@@ -68,7 +74,7 @@ export class UnheardFaults {
     const { finding, worst, start } = problem;
     const root = rootOf(problem);
     const isLeftToCause = root !== problem && (deservesMessage(root) || isDoubtful(root.finding));
-    if (needsLine(root.finding)) return false;
+    if (needsLine(root.finding) || start.atMs < this.#earliestStartMs) return false;
     // The cut itself may have kept the probes of a shared check from their target, unless the check recovered before the line.
     const hasEndedFirst = problem.end?.outcome === 'resolved' && hearsNoSender(view);
     const isShared = finding.node === '' && (hasEndedFirst || !['dns', 'connect'].includes(factsOf(worst).phase ?? ''));
