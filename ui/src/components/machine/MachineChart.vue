@@ -54,9 +54,12 @@ const missing = computed(() => {
   return error.value ?? sentences[0];
 });
 const selector = computed(() => selectorOfNode(network.newest.value, props.nodeId));
-const address = computed(
-  () => questions.value[0] && addressOfQuestion({ ...questions.value[0], node: selector.value }),
-);
+const address = computed(() => {
+  const [question] = questions.value;
+  if (question === undefined) return undefined;
+  const metric = content.value.isAge ? `${question.metric}:age` : question.metric;
+  return addressOfQuestion({ ...question, metric, node: selector.value });
+});
 const isAsking = computed(() => props.mayAsk && answer.value === null && error.value === null);
 </script>
 
