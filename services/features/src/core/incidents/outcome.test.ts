@@ -62,7 +62,7 @@ function lossAt(location: string): Finding {
   const nodes = type === 'node' || type === 'pair' ? names.split(',') : [];
   return findingOf(type === 'node' ? names : '', `network-loss:${location}`, {
     cause: 'network-loss',
-    subject: { type, nodes } as Finding['subject'],
+    subject: { type: type as Finding['subject']['type'], nodes, name: names },
     evidence: type === 'zone' ? { zones: names } : {},
   });
 }
