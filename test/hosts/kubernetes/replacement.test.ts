@@ -10,10 +10,12 @@ import type {
   CheckInfo,
   ChecksResponse,
   IncidentsResponse,
+  NodesResponse,
   SeriesResponse,
   SilencesResponse,
 } from '@starling/contract';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { RequestCounts } from '../../../services/features/src/records/request-counts.js';
 import { lastRelease, unpack } from '../../processes/compatibility/releases.js';
 import { chart, helm, kubectl, nodePods, run } from './support/kubectl.js';
 import { machine } from './support/machines.js';
@@ -72,6 +74,16 @@ async function downSecondsOfWiki(): Promise<number[]> {
   return (await wikiOnEachNode()).map(downSecondsOf);
 }
 
+/** Resolves to the states of the counters of the shop's requests on all nodes. */
+async function statesOfShopCounters(): Promise<string[]> {
+  const states: string[] = [];
+  for (const { id } of (await starling.request<NodesResponse>('/v1/nodes')).nodes) {
+    const { value } = await starling.request<{ value: RequestCounts | null }>(`/v1/nodes/${id}/records/request-counts`);
+    for (const { name, state } of value?.counters ?? []) if (name === 'shop.test') states.push(state);
+  }
+  return states;
+}
+
 async function lineOfNotes(words: string): Promise<string> {
   const notes = await helm(['get', 'notes', release, '--namespace', namespace]);
   return notes.split('\n').find((line) => line.includes(words)) ?? 'false';
@@ -123,6 +135,8 @@ it(`an upgrade from ${lastRelease} keeps the rollouts, and a site that has only 
 
 it('the replacement of all machines pages nobody, and leaves the past as it was', async () => {
   await starling.untilMessage(/^Warning: the rule memory-used is silenced/);
+  // A way back needs a release whose requests got their usual answers, and a counter takes three minutes to learn these.
+  await expect.poll(statesOfShopCounters, poll).toContain('usual');
   const pastBefore = await readPast();
   replacement.downSeconds = Math.min(...(await downSecondsOfWiki()));
   const told = starling.texts.length;
@@ -218,9 +232,6 @@ it.for([
   writeFileSync(file, policyText);
   const paste = (lines: string) => run('sh', ['-c', lines.replace('policy.yaml', file)]);
   const before = await chartValues();
-  // The kubelets deliver a policy at different times. A pod that still lacks it passes for a machine outside the release.
-  if ('policy' in before)
-    await expect.poll(() => starling.request('/v1/policy'), poll).toMatchObject({ source: 'file', pending: [] });
   const { stderr } = await paste(`${await lineOfNotes('starling()')}\nstarling ${command}`);
   expect(await paste(/^helm upgrade .*/m.exec(stderr)?.[0] ?? 'false'), stderr).toMatchObject({ status: 0 });
   expect(await chartValues()).toEqual({ ...before, policy });
