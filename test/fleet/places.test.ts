@@ -74,3 +74,18 @@ it('dead seeds are the cause, and a healthy shop behind them is affected', async
   await fleet.run('150s');
   expect(fleet.takeTexts()).toEqual(matching(/^Resolved: cloud is back.*\nAffected until then: shop\nCluster sim$/));
 });
+
+it('a dead seed does not explain the full disk of a running machine whose zone also has a machine behind that seed', async () => {
+  const fleet = await Fleet.start({
+    machines: [publicHost('vps'), ...branch('office', 2, { isSender: true }), ...branch('van', 1, { zone: 'office' })],
+    warmUp: '40s',
+  });
+  fleet.machine('vps').cutPower();
+  await fleet.run('15s');
+  const disk = fleet.machine('office-1').mount('/');
+  disk.usedBytes = disk.sizeBytes;
+  await fleet.run('90s');
+  expect(fleet.takeTexts()).toEqual(
+    matching(/^Critical: vps is missing.*\nAffected: van\n/s, /^Critical: \/ on office-1 is full/),
+  );
+});

@@ -118,9 +118,10 @@ export class Relays {
       if (type === 'machine') return this.#relays.get(node) ?? [];
       const isOwnPath = id === subjectId('path', asOf.node) && asOf.cutOffSince !== undefined;
       if (type !== 'zone' && !isOwnPath) return [];
-      const isMember = ({ labels }: NodeStatus): boolean =>
-        placesOf(labels).some((place) => placeSubjectOf(place) === id);
-      return this.#relaysOfAll(nodes.filter((other) => isUnheard(other, view) && (isOwnPath || isMember(other))));
+      // A running member has no relays, and so neither has its place. Otherwise the relays would explain the faults of that member.
+      const isMember = ({ state, labels }: NodeStatus): boolean =>
+        state !== 'left' && placesOf(labels).some((place) => placeSubjectOf(place) === id);
+      return this.#relaysOfAll(nodes.filter((other) => (isOwnPath ? isUnheard(other, view) : isMember(other))));
     };
     return {
       needsOf: (subject): Need[] =>
