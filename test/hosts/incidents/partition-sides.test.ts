@@ -8,17 +8,17 @@ import { dropBetween, packets, zoneOf } from './fleet/network-faults.js';
 incident(
   'the gateway shows a death and a full disk beyond a partition, and leaves only a node that has failed',
   async () => {
-    // The two survivors must be peers. Otherwise each may be left alone, and a node without peers considers nobody failed.
+    // The far hosts must be peers. A node without peers considers nobody failed, and only a peer witnesses a death.
     const settings = { STARLING_CONNECTION_RATIO: '1' };
     const fleet = await TestHosts.start({ hosts: 6, senders: [], settings });
     const fallback = async () => (await fleet.get<GatewayStatus>(paths.gateway))?.fallback;
 
-    const findPeer = async () => {
+    const [full, dead] = [5, 6];
+    const isZoneConnected = async () => {
       const { peers = [] } = (await fleet.get<PeersResponse>(paths.peers, fleet.host(4))) ?? {};
-      return [5, 6].find((number) => peers.some(({ name }) => name === `host-${number}`));
+      return [full, dead].every((number) => peers.some(({ name }) => name === `host-${number}`));
     };
-    const full = await eventually('host-4 has a peer in its zone', findPeer, 90_000);
-    const dead = full === 5 ? 6 : 5;
+    await eventually('both other hosts of its zone are peers of host-4', isZoneConnected, 90_000);
     await dropBetween(zoneOf(fleet, 'zone-a'), zoneOf(fleet, 'zone-b'), packets.all);
     await fleet.untilFindings([/^zone-b is cut off or down/]);
     await fleet.host(dead).powerOff();
@@ -31,11 +31,14 @@ incident(
       /views on its side agree\nThe network has been split since/,
     ];
     let output = '';
+    let farFindings: string[] | undefined;
     const showsBothSides = async () => {
       ({ output } = await fleet.starling('status'));
+      farFindings = (await fleet.view(fleet.host(full)))?.findings?.map(({ sentence }) => sentence);
       return expected.every((pattern) => pattern.test(output));
     };
-    await eventually(() => `the status shows both sides:\n${output}`, showsBothSides, 90_000, 3_000);
+    const describe = () => `the status shows both sides:\n${output}\nThe far side finds: ${farFindings?.join('; ')}`;
+    await eventually(describe, showsBothSides, 90_000, 3_000);
 
     // A stopped process stands for a node on a busy machine, whose kernel still accepts connections.
     const designated = fleet.host(1);
