@@ -59,6 +59,8 @@ it('each way back of Compose repairs the site, also when it runs twice', async (
       const isProven = async (): Promise<boolean> =>
         (await works()) && probes.good.passedBetween(sinceMs, Date.now() - 2_000);
       if (release === 1) await eventually(`${name} has worked`, isProven, 60_000, 500);
+      // The journal takes two containers of one second for one change, and no node reads the engine that often.
+      else await eventually('the next second has begun', () => Date.now() - sinceMs >= 1_000, 60_000, 100);
     }
     expect(await works()).toBe(false);
     const command = offered().at(-1) ?? '';
