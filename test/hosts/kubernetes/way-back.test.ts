@@ -125,12 +125,14 @@ it.concurrent.for(histories.flatMap((history) => ['kubectl', 'helm'].map((tool) 
     await application.settle(true, 10_000);
     for (const release of releases) {
       await application.deploy(release);
-      await application.settle(false, 1_000);
+      // Two rollouts within five seconds count as reports of one round of the watchers, and so as one change.
+      await application.settle(false, 5_000);
     }
     const { wayBack = { text: 'none' } } = application;
     expect(wayBack.command).toMatch(tool === 'helm' ? /^helm -n way-back history / : / --to-revision 1$/);
     const command = tool === 'helm' ? await rollbackByHistory(`${tool}-${name}`, wayBack) : (wayBack.command ?? '');
 
+    console.log(`${tool}-${name}: ${command} (${wayBack.note})`);
     expect(await run('sh', ['-c', command])).toMatchObject({ status: 0 });
     await application.settle(true);
     // kubectl now rejects the number, because the revision has got a new number.
