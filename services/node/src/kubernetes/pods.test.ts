@@ -47,6 +47,18 @@ it('the status of a pod names its failing container or init container, and keeps
   expect(workloadPodOf(ofImage)).toMatchObject({ obstacle: 'image-absent', container: { container: 'b' } });
 });
 
+it('a container that has been killed again is in a crash loop, also before its status says so', () => {
+  const endedWith = (exitCode: number, restartCount: number, phase = 'Running') => {
+    const terminated = { exitCode, reason: exitCode === 0 ? 'Completed' : 'OOMKilled' };
+    const pod = podOf([{ ...running, name: 'php', ready: false, restartCount, state: { terminated } }]);
+    return workloadPodOf({ ...pod, status: { ...pod.status, phase } });
+  };
+  expect(endedWith(137, 2)).toMatchObject({ obstacle: 'crash', lastEnd: 'out-of-memory' });
+  expect(endedWith(137, 0).obstacle).toBeUndefined();
+  expect(endedWith(0, 2).obstacle).toBeUndefined();
+  expect(endedWith(137, 2, 'Failed').obstacle).toBeUndefined();
+});
+
 it('no container is named if the pod has only one, or if none stands out', () => {
   const unready = ['a', 'b'].map((name) => ({ ...running, name, ready: false }));
   for (const pod of [podOf([{ ...crashing, name: 'main' }]), podOf(unready)])

@@ -110,9 +110,7 @@ export function workloadPodOf(pod: V1Pod): WorkloadPod {
   const containers = containersOf(pod);
   const owner = ownerOfPod(pod);
   const isUnschedulable = status?.conditions?.some(({ reason }) => reason === 'Unschedulable') === true;
-  const obstacle = isUnschedulable
-    ? 'unschedulable'
-    : waitingObstacles.get(worstOf(containers)?.state?.waiting?.reason ?? '');
+  const obstacle = isUnschedulable ? 'unschedulable' : obstacleOfContainers(pod);
   const lastExit = lastExitOf(containers);
   // A sidecar is an init container that keeps running.
   const running = [
@@ -136,6 +134,15 @@ export function workloadPodOf(pod: V1Pod): WorkloadPod {
     limits: sumAmounts(running.map(({ resources }) => resources?.limits)),
     ...(owner !== null && !hasWatchedOwner(pod) && { template: templateOf(pod) }),
   };
+}
+
+function obstacleOfContainers(pod: V1Pod): Obstacle | undefined {
+  const { state, restartCount = 0 } = worstOf(containersOf(pod)) ?? {};
+  // A container can wait for its restart in the state `terminated`, and Kubernetes throttles the event about that wait.
+  const hasCrashedAgain = restartCount > 0 && (state?.terminated?.exitCode ?? 0) !== 0;
+  return hasCrashedAgain && pod.status?.phase !== 'Failed'
+    ? 'crash'
+    : waitingObstacles.get(state?.waiting?.reason ?? '');
 }
 
 /** A pod that has never been ready keeps the time of its start in its condition `Ready`. */
