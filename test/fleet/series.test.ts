@@ -156,5 +156,7 @@ story(
     expect((await runCommand(host, ['history', 'host-2', '--metric', metric, '--by', 'none'])).output).toContain(
       `${metric}:age`,
     );
+    const ofEmptyAge = await runCommand(host, ['history', 'host-1', '--metric', `${metric}:age`, '--by', 'none']);
+    expect(ofEmptyAge.output).toContain(`No series of ${metric}:age has a value`);
   },
 );

@@ -43,7 +43,7 @@ function seconds(value: number): Quantity {
   if (size < 1e-3) return { number: threeDigits(value * 1e6), unit: 'µs' };
   if (size < 1) return { number: threeDigits(value * 1e3), unit: 'ms' };
   if (size < 2 * minute) return { number: wholeOrThreeDigits(value), unit: 's' };
-  return { number: formatSpan(value), unit: '' };
+  return { number: `${value < 0 ? '-' : ''}${formatSpan(size)}`, unit: '' };
 }
 
 /** Whether values of this metric are ratios from 0 to 1, which are shown in percent. */
@@ -100,9 +100,17 @@ export function formatMetric(value: number | null | undefined, unit: string, nam
   return scaled(value, /^By(\/|$)/.test(unit) ? 1_024 : 1_000, printed);
 }
 
+const timestampName = /timestamp|unixtime|(?:_time_seconds|last_\w+_seconds|last_success|not_after|expiry)$/;
+/** The series store keeps the age of a Unix time, under the name of the time with this suffix. */
+export const ageSuffix = ':age';
+
+export function isAgeOfTimestamp(name: string): boolean {
+  return name.endsWith(ageSuffix) && timestampName.test(name.slice(0, -ageSuffix.length));
+}
+
 /** Only the name and the size tell a Unix time from a duration: this range is from 2001 to 2128. */
 export function isTimestamp(value: number, unit: string, name: string): boolean {
-  const isNamed = /timestamp|unixtime|(?:_time_seconds|last_\w+_seconds|last_success|not_after|expiry)$/.test(name);
+  const isNamed = timestampName.test(name) && !name.endsWith(ageSuffix);
   const asSeconds = name.includes('timestamp') ? unixSecondsOf(value) : value;
   return isNamed && (unit === 's' || unit === '1') && asSeconds >= 1e9 && asSeconds < 5e9;
 }

@@ -251,6 +251,20 @@ describe.skipIf(browserSkipReason !== '')(`A person${browserSkipReason}`, () => 
     expect(complaints).toEqual([]);
   });
 
+  it('leads from the chart of a Unix time to the series of its age', async () => {
+    const metric = 'backup_timestamp_seconds';
+    const line = `${metric} ${Math.floor(Date.now() / 1_000) - 1_000}\n`;
+    writeFileSync(join(node.program.folder, 'textfiles', 'backup.prom'), line);
+    const ages = () => node.get(`/v1/series/values?metric=${metric}:age&from=1h`);
+    await expect.poll(ages, { timeout: deadlineMs }).toMatchObject({ lines: [{}] });
+
+    const { page } = await openSignedIn(`?node=${await node.id()}`);
+    await page.locator(`.machine-chart a[href*="${metric}"]`).click();
+    await page.getByTestId('metrics').locator('canvas').first().waitFor();
+    expect(new URL(page.url()).searchParams.get('metric')).toBe(`${metric}:age`);
+    expect(await page.getByRole('button', { name: 'Alert me…' }).count()).toBe(0);
+  });
+
   it('tells a revoked node from an unknown one', async () => {
     const stolen = await network.start('stolen', [node.address]);
     const stolenId = await stolen.id();

@@ -46,6 +46,7 @@ it.each([
   [1_536, 'By/{packet}', 'x', '1.50 KiB/packet'],
   [12.5, '%', 'x', '12.5 %'],
   [21.5, 'Cel', 'x', '21.5 °C'],
+  [-273_600, 's', 'certificate_not_after:age', '-3 d 4 h'],
   [7, '/s', 'x', '7 /s'],
   [3.125, 's/s', 'system.cpu.time', '313 % of a CPU'],
   [1.04, 's/s', 'starling.pressure.cpu.some', '100 %'],

@@ -1,5 +1,6 @@
 /** Prints what the machines answer about their own series, for `starling history`. */
 import {
+  ageSuffix,
   describeFlaws,
   describeMissingMachines,
   isTimestamp,
@@ -41,7 +42,7 @@ export function formatSeries(answer: SeriesResponse, terminalColumns?: number): 
 
 function describeEmptyChart({ name }: SeriesResponse['metric']): string {
   return isTimestamp(Date.now() / 1_000, 's', name)
-    ? `${printable(name)} is a time. Chart its age as ${printable(name)}:age. A rule with "measure: age" can watch it.`
+    ? `${printable(name)} is a time. Chart its age as ${printable(name + ageSuffix)}. A rule with "measure: age" can watch it.`
     : `No series of ${printable(name)} has a value in this period.`;
 }
 

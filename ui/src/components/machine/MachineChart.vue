@@ -4,7 +4,7 @@
  * release. Beyond the last 15 minutes, the machine's own series replace that history, because they are finer and complete.
  */
 import { computed, useTemplateRef } from 'vue';
-import { describeMissingMachines, type MetricInfo, printable } from '@starling/contract';
+import { ageSuffix, describeMissingMachines, type MetricInfo, printable } from '@starling/contract';
 import { useElementVisibility } from '@vueuse/core';
 import { type ChartFacts, contentOf, isEmptyFileSystem, type PlotContent } from '../../domain/chart-content.js';
 import type { Chart } from '../../domain/machine-charts.js';
@@ -57,7 +57,7 @@ const selector = computed(() => selectorOfNode(network.newest.value, props.nodeI
 const address = computed(() => {
   const [question] = questions.value;
   if (question === undefined) return undefined;
-  const metric = content.value.isAge ? `${question.metric}:age` : question.metric;
+  const metric = content.value.isAge ? question.metric + ageSuffix : question.metric;
   return addressOfQuestion({ ...question, metric, node: selector.value });
 });
 const isAsking = computed(() => props.mayAsk && answer.value === null && error.value === null);

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The page "Metrics": one chart of any metric. The address of the page holds everything that the user has chosen. */
 import { computed, defineAsyncComponent, onMounted, ref, shallowRef, useTemplateRef } from 'vue';
-import { printable, type SeriesResponse } from '@starling/contract';
+import { isAgeOfTimestamp, printable, type SeriesResponse } from '@starling/contract';
 import type { AlertPreview } from '../../domain/alert-preview.js';
 import { changesOfChart, siteOfChart, ticksOf } from '../../domain/chart-changes.js';
 import type { PlotTick } from '../../domain/chart-content.js';
@@ -62,7 +62,7 @@ const title = computed(() => {
   return printable(metrics.value.find((metric) => metric.name === name)?.title ?? name);
 });
 /** A rule on the age of a Unix time needs the field `measure`, which the form cannot write. */
-const isAge = computed(() => question.value?.metric.endsWith(':age') === true);
+const isAge = computed(() => isAgeOfTimestamp(question.value?.metric ?? ''));
 
 const site = (): string | null => question.value && siteOfChart(question.value);
 const pastOfSite = useServicePast(site, () => timeWindow.value).answer;

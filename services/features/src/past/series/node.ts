@@ -9,7 +9,7 @@
  *
  *     starling history --metric starling.service.memory.usage --by service --since 24h
  */
-import { formatCount, isTimestamp, unixSecondsOf } from '@starling/contract';
+import { ageSuffix, formatCount, isTimestamp, unixSecondsOf } from '@starling/contract';
 import { metricId, type Result } from '@starling/gossip';
 import { setting } from '@starling/runtime';
 import { noteBlindSpot } from '../../core/blind-spots.js';
@@ -97,7 +97,7 @@ export const seriesFeature: Provider<
 /** The store keeps four digits, which cannot tell two Unix times apart. So it gets their age as the metric `NAME:age`. */
 function withTimeAsAge(recorded: RecordedValue, wallMs: number): RecordedValue {
   if (recorded.value < 1e9 || !isTimestamp(recorded.value, recorded.unit, recorded.metric.name)) return recorded;
-  const metric = { ...recorded.metric, name: `${recorded.metric.name}:age`, unit: 's' };
+  const metric = { ...recorded.metric, name: recorded.metric.name + ageSuffix, unit: 's' };
   const value = wallMs / 1_000 - unixSecondsOf(recorded.value);
   return { ...recorded, id: metricId(metric), metric, unit: metric.unit, value };
 }
