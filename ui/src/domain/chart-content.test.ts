@@ -69,6 +69,12 @@ it('draws a time as its age', () => {
   expect([content.chart.title, content.lines[0]?.values]).toEqual(['Backup: age', [65, 5]]);
 });
 
+it('gives a negative age only to a time that lies after its step', () => {
+  const backup = { ...chart, name: 'backup_timestamp_seconds', unit: 's', isShare: false };
+  const content = contentOf(backup, factsOf([fromMs / 1_000 + 9, fromMs / 1_000 + 615]));
+  expect(content.lines[0]?.values).toEqual([0, -600]);
+});
+
 /** Fifteen minutes, of which the first have this value. */
 const factsUntil = (minutes: number, value: number): ChartFacts =>
   factsOf(

@@ -74,11 +74,12 @@ export function contentOf(planned: Chart, facts: ChartFacts): PlotContent {
   const timesMs = axis === undefined ? [] : timesOf(axis);
   // A time, such as the time of the last backup, would be a flat line. Its age shows whether the job runs.
   const isTime = axis?.values.some((value) => value !== null && isTimestamp(value, chart.unit, chart.name)) === true;
+  const halfStepMs = ((timesMs[1] ?? 0) - (timesMs[0] ?? 0)) / 2;
   const valuesOf = (series: Series | undefined): (number | null)[] =>
     timesMs.map((atMs) => {
       const value = stepValueAt(series, atMs);
       if (value === null) return null;
-      return isTime ? atMs / 1_000 - unixSecondsOf(value) : chart.isShare ? Math.min(1, value / divisor) : value;
+      return isTime ? ageInStep(value, atMs, halfStepMs) : chart.isShare ? Math.min(1, value / divisor) : value;
     });
   const lines = chart.lines.map(({ label }, i): PlotLine => ({
     label,
@@ -101,6 +102,12 @@ export function contentOf(planned: Chart, facts: ChartFacts): PlotContent {
     forecasts: facts.isLive === true ? forecastsOf(chart, facts, timesMs, lines) : [],
     ticks: (facts.changes ?? []).filter(({ atMs }) => atMs >= facts.period.fromMs && atMs <= facts.period.toMs),
   };
+}
+
+/** A time in the second half of its step does not lie in the future. Only a later time, such as an expiry, has a negative age. */
+function ageInStep(timestamp: number, middleMs: number, halfStepMs: number): number {
+  const age = middleMs / 1_000 - unixSecondsOf(timestamp);
+  return age < -halfStepMs / 1_000 ? age : Math.max(0, age);
 }
 
 /** A chart of CPU time becomes a share of all CPUs if their number is known. Otherwise 100 % stand for one CPU. */

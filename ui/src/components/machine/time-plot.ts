@@ -99,7 +99,9 @@ export class TimePlot {
           values: (_, times, _axis, _space, stepMs) => times.map((atMs) => axisTime(atMs, stepMs)),
         },
         {
-          ...{ ...axis, size: 68, gap: 6, grid: { stroke: this.#read('--border'), width: 1 } },
+          ...{ ...axis, gap: 6, grid: { stroke: this.#read('--border'), width: 1 } },
+          // Most plots share one width of this axis. A long label, such as `16 min 40 s`, widens its own axis.
+          size: (_, labels: string[] | null) => Math.max(68, ...(labels ?? []).map(({ length }) => 7 * length + 6)),
           splits: (_, _axis, low, high) => [low, (low + high) / 2, high],
           values: (_, values) => values.map((value) => (value === 0 ? '0' : this.#format(value))),
         },
