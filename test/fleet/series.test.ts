@@ -156,7 +156,8 @@ story(
     expect((await runCommand(host, ['history', 'host-2', '--metric', metric, '--by', 'none'])).output).toContain(
       `${metric}:age`,
     );
-    const ofEmptyAge = await runCommand(host, ['history', 'host-1', '--metric', `${metric}:age`, '--by', 'none']);
-    expect(ofEmptyAge.output).toContain(`No series of ${metric}:age has a value`);
+    const absent = 'dump_timestamp_seconds:age';
+    const ofAbsent = await runCommand(host, ['history', 'host-2', '--metric', absent, '--by', 'none']);
+    expect(ofAbsent.output).toContain(`No series of ${absent} has a value`);
   },
 );
