@@ -307,7 +307,8 @@ describe.skipIf(machinesSkipReason !== '')(`a node on each machine${machinesSkip
     const folder = `/var/lib/starling/${namespace}/${release}`;
     const manual = readFileSync(join(root, 'docs', 'start', 'kubernetes.md'), 'utf8');
     const command = (/^ {4}(for machine in .*)$/m.exec(manual)?.[1] ?? 'false')
-      .replace('--image=busybox', `--namespace ${namespace} --image=localhost/busybox:1`)
+      .replaceAll(/kubectl (?:delete|debug)/g, `$& --namespace ${namespace}`)
+      .replace('--image=busybox', '--image=localhost/busybox:1')
       .replace('/var/lib/starling/starling/starling', folder);
     const folders = () => Promise.all(['node-1', 'node-2'].map((name) => shellOn(name, `ls -d ${folder} || true`)));
     await helm(['uninstall', release, '--namespace', namespace, '--wait']);
