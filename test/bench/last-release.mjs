@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { fail, root } from '../../services/cli/setup.mjs';
 
-export const lastRelease = { version: '0.8.0', commit: 'ac20d15d' };
+export const lastRelease = { version: '0.9.0', commit: '0ea8dc8e' };
 
 const cache = join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'starling-releases');
 // A build contains V8's code cache, which only the same version of Node.js accepts.

@@ -39,6 +39,7 @@ const modules: Partial<Record<Release, Record<string, string>>> = {
   '0.4.0': { policy: '../../features/src/base/policy/index.ts' },
   '0.7.0': { 'record-kinds': '../../features/src/record-kinds.ts', policy: '../../features/src/core/policy/index.ts' },
   '0.8.0': { 'record-kinds': '../../features/src/record-kinds.ts', policy: '../../features/src/core/policy/index.ts' },
+  '0.9.0': { 'record-kinds': '../../features/src/record-kinds.ts', policy: '../../features/src/core/policy/index.ts' },
 };
 
 export async function importReleased<Module>(release: Release, name: string): Promise<Module> {

@@ -11,6 +11,7 @@ export const currentVersion = (JSON.parse(readFileSync(join(root, 'package.json'
 
 /** The commit of each release, newest first. docs/reference/compatibility.md has the same table. */
 export const commits = {
+  '0.9.0': '0ea8dc8e',
   '0.8.0': 'ac20d15d',
   '0.7.0': 'b1e539c1',
   '0.6.0': '223b2388',
@@ -26,7 +27,7 @@ export const commits = {
 export type Release = keyof typeof commits;
 
 export const releases = Object.keys(commits) as Release[];
-export const lastRelease = '0.8.0' satisfies Release;
+export const lastRelease = '0.9.0' satisfies Release;
 /** The oldest release whose nodes form one network with today's nodes. */
 export const oldestRelease = '0.1.0-beta' satisfies Release;
 
