@@ -16,7 +16,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 description: A full machine must still have its node, and evict it last.
 # The highest value below the classes of Kubernetes itself, which some providers reserve by a quota.
 value: 1000000000
@@ -31,7 +31,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   podSelector:
     matchLabels:
@@ -67,7 +67,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   hard: {pods: "100k"}
   scopeSelector:
@@ -84,7 +84,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 # Only the container that needs the token mounts it.
 automountServiceAccountToken: false
 ---
@@ -99,7 +99,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 data:
   choices: "{\"access\":\"machine\",\"allowsProbes\":true,\"announcesSilences\":true,\"defaults\":\"0.7.0\",\"hasPodUser\":false,\"hasToken\":true,\"notifying\":[\"STARLING_KUBERNETES_PARTIAL_FAULTS\",\"STARLING_WORKLOADS\",\"STARLING_APPLICATIONS\",\"STARLING_ENTRANCES\"],\"uiAccess\":\"port-forward\"}"
 ---
@@ -113,7 +113,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 data:
   policy: "{}"
 ---
@@ -128,7 +128,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 data:
   targets: "*=https://starling-gossip.starling.svc.cluster.local:9741"
 ---
@@ -141,7 +141,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 rules:
   # Zone and pool of the own machine. Three nodes also watch which machines exist, are being removed or are not ready.
   - apiGroups: [""]
@@ -221,7 +221,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -241,7 +241,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 rules:
   - apiGroups: [cert-manager.io]
     resources: [certificaterequests]
@@ -266,7 +266,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 rules:
   # On how many machines a node should run.
   - apiGroups: [apps]
@@ -288,7 +288,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -308,7 +308,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -329,7 +329,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   clusterIP: None
   # Nodes must find each other before they are ready.
@@ -354,7 +354,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   ipFamilyPolicy: SingleStack
   ipFamilies: [IPv4]
@@ -378,7 +378,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   type: ClusterIP
   ipFamilyPolicy: SingleStack
@@ -403,7 +403,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   minReadySeconds: 5
   revisionHistoryLimit: 5
@@ -462,7 +462,7 @@ spec:
       initContainers:
         # The kubelet creates the directory for root, and a volume of the type hostPath ignores fsGroup. The files may belong to an earlier user.
         - name: identity
-          image: localhost/starling-node:0.9.0
+          image: localhost/starling-node:0.10.0
           imagePullPolicy: IfNotPresent
           command: [chown, --recursive, "64740:1000", /var/lib/starling]
           securityContext:
@@ -479,7 +479,7 @@ spec:
             - {name: identity, mountPath: /var/lib/starling}
       containers:
         - name: node
-          image: localhost/starling-node:0.9.0
+          image: localhost/starling-node:0.10.0
           imagePullPolicy: IfNotPresent
           # `kubectl describe pod` then shows the last line of a node that cannot start, which has the reason.
           terminationMessagePolicy: FallbackToLogsOnError
@@ -658,7 +658,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
   annotations:
     starling/ui-access: port-forward
 spec:
@@ -704,7 +704,7 @@ spec:
               app.kubernetes.io/component: ui
       containers:
         - name: ui
-          image: localhost/starling-ui:0.9.0
+          image: localhost/starling-ui:0.10.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -796,7 +796,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   secretName: "starling-ca-a"
   isCA: true
@@ -825,7 +825,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   secretName: "starling-anchor-a"
   dnsNames: [anchor.invalid]
@@ -850,7 +850,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   secretName: "starling-ui-tls"
   uris:
@@ -877,7 +877,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   selfSigned: {}
 ---
@@ -891,7 +891,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   ca:
     secretName: "starling-ca-a"
@@ -905,7 +905,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -968,7 +968,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1033,7 +1033,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   policyName: "starling.starling-certificate-requests"
   validationActions: [Deny]
@@ -1051,7 +1051,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   policyName: "starling.starling-authority"
   validationActions: [Deny]

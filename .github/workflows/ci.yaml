@@ -20,8 +20,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The images and packages ship 24. The npm package also supports 20.
-        node: [20, 24]
+        # The images and packages ship 24. The npm package also supports the other even releases from 20 on.
+        node: [20, 22, 24, 26]
     steps:
       - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with:

@@ -9,16 +9,16 @@ import { fileURLToPath } from 'node:url';
 
 export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
-const minNode = [20, 19];
 /** Overrides the flags that a calling `npm install --global` or `npm pack --dry-run` leaves in the environment. */
 const local = ['--global=false', '--dry-run=false'];
 
 /** Exits with a message when this version of Node.js cannot run Starling. */
 export function requireNode() {
   const [major, minor] = process.versions.node.split('.').map(Number);
-  if (major > minNode[0] || (major === minNode[0] && minor >= minNode[1])) return;
+  // These are the releases that can `require` an ES module. `engines` in package.json names the same range.
+  if (major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19)) return;
   fail(
-    `Node ${minNode.join('.')} or newer is needed; this is ${process.versions.node}. Install a newer Node.js and try again.`,
+    `Node.js 20.19, or 22.12 or newer, is needed; this is ${process.versions.node}. Install a newer Node.js and try again.`,
   );
 }
 
