@@ -15,13 +15,13 @@ export const apiSettingDefinitions = {
     'API_REMOTE',
     'false',
     readBoolean,
-    'Serves the API on all addresses, so that a gateway on another host can ask this node. It has no effect if STARLING_API_LISTEN or STARLING_API_PLAINTEXT is set. `starling init` turns it on for a new network.',
+    'Serves the API on all addresses, so that a gateway on another host can ask this node. It has no effect if STARLING_API_LISTEN or STARLING_API_PLAINTEXT is set.',
   ),
   apiActionsForMembers: setting(
     'API_ACTIONS_FOR_MEMBERS',
-    'true',
+    'false',
     readBoolean,
-    'Lets every certificate of the network act through the API, for example add a silence. Otherwise only gateways and the certificate of this node can. `starling init` turns it off for a new network.',
+    'Lets every certificate of the network act through the API, for example add a silence. Otherwise only gateways and the certificate of this node can.',
   ),
   apiPlaintext: setting('API_PLAINTEXT', 'false', readBoolean, 'API without TLS; only on a loopback address.'),
   apiConnectionsForMembers: setting(

@@ -25,6 +25,15 @@ describe('readSettings', () => {
     expect(settings.sampleIntervalMs).toBe(1_000);
   });
 
+  it('serves the API on loopback only, and lets no other member act or read connections, unless set', () => {
+    expect(readSettings(required, []).api).toEqual({
+      listen: { host: '127.0.0.1', port: 9741 },
+      plaintext: false,
+      connectionsForMembers: false,
+      actionsForMembers: false,
+    });
+  });
+
   it('prefers flags to the environment, and accepts both `--name value` and `--name=value`', () => {
     const settings = readSettings({ ...required, STARLING_NAME: 'a', STARLING_LISTEN: '127.0.0.1:1' }, [
       '--name',

@@ -72,7 +72,7 @@ export async function createApiServer(options: ApiOptions): Promise<ApiServer> {
   });
   app.addHook('preHandler', async ({ method, routeOptions, raw }) => {
     // The signature of the operator authorizes a revocation.
-    if (options.allowsActionsOfMembers === false && method === 'POST' && routeOptions.url !== paths.revocations)
+    if (options.allowsActionsOfMembers !== true && method === 'POST' && routeOptions.url !== paths.revocations)
       requireTrustedClient(raw.socket, options.tls()?.chainPem);
   });
   app.addHook('preHandler', (request, reply, done) => {

@@ -13,7 +13,7 @@ export interface ApiOptions extends NodeHandlerOptions {
   readonly deprecated?: DeprecatedFields | undefined;
   /** Otherwise only a gateway and the certificate of this node can read its connections. */
   readonly showsConnectionsToMembers?: boolean;
-  /** If false, only a gateway and the certificate of this node can change something. */
+  /** Otherwise only a gateway and the certificate of this node can change something. */
   readonly allowsActionsOfMembers?: boolean;
   /** The keys of clients that an operator has revoked. */
   readonly revoked?: { hasLeaf(leaf: Uint8Array | undefined): boolean; onChange(listener: () => void): void };
