@@ -11,7 +11,6 @@ import {
 } from '@starling/contract';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { problemOf, useGatewayRig } from '../../../test/support/gateway-rig.js';
-import { isExposed, scopeAt } from './access.js';
 import { hasSession, readTokenFile, sessionCookie, signInTicket, ticketLifetimeMs, UsedTickets } from './token.js';
 
 const token = 'correct-horse-battery-staple';
@@ -147,20 +146,4 @@ it('a token file is read as editors save it, and an error does not repeat its co
   for (const content of ['', 'horse', `${token}\n${token}`])
     expect(() => read(content)).toThrow(/^(?!.*horse).*one line/);
   expect(() => readTokenFile(join(folder, 'absent'))).toThrow('cannot read it (ENOENT)');
-});
-
-it('a gateway is exposed if it listens beyond loopback or has a public name', () => {
-  const exposed = (host: string, ...allowedHosts: string[]) => isExposed({ listen: { host, port: 1 }, allowedHosts });
-  expect([exposed('127.0.0.1'), exposed('0.0.0.0'), exposed('::1', 'page.example')]).toEqual([false, true, true]);
-});
-
-it.each([
-  ['127.0.0.1', 'write'],
-  ['::ffff:127.0.0.1', 'write'],
-  ['::1', 'write'],
-  ['::ffff:192.0.2.1', 'all'],
-  [undefined, 'all'],
-])('the scope remote is, for a client that has dialled %s, the scope %s', (address, scope) => {
-  expect(scopeAt(address, 'remote')).toBe(scope);
-  expect(scopeAt(address, 'all')).toBe('all');
 });

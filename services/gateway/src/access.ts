@@ -4,7 +4,6 @@
  */
 import { randomBytes } from 'node:crypto';
 import {
-  isLoopbackName,
   pageOriginHeader,
   paths,
   ProblemError,
@@ -14,7 +13,6 @@ import {
 } from '@starling/contract';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { PersonReader } from './people.js';
-import type { GatewaySettings } from './settings.js';
 import {
   hasSession,
   hasToken,
@@ -30,7 +28,7 @@ import {
 } from './token.js';
 
 export interface Access {
-  readonly scope: GatewaySettings['tokenScope'];
+  readonly scope: 'all' | 'write';
   /** The present token. */
   readonly token: () => string;
 }
@@ -56,8 +54,8 @@ export function addAccessCheck(
     hasToken(request.headers, token()) ||
     hasSession(shownSession(request), token(), Date.now()) ||
     personOf(request)?.source === 'proxy';
-  const sessionOf = (request: FastifyRequest, isSignedIn: boolean): Session => ({
-    tokenScope: access === undefined ? 'none' : scopeAt(request.raw.socket.localAddress, access.scope),
+  const sessionOf = (isSignedIn: boolean): Session => ({
+    tokenScope: access?.scope ?? 'none',
     isSignedIn,
     ...(canEditPolicy() && { canEditPolicy: true }),
     ...place,
@@ -76,11 +74,11 @@ export function addAccessCheck(
   });
   app.get(paths.session, (request): Session => {
     const person = personOf(request);
-    const session = sessionOf(request, access !== undefined && isAuthorized(request, access));
+    const session = sessionOf(access !== undefined && isAuthorized(request, access));
     return person?.source === 'proxy' ? { ...session, person } : session;
   });
   app.post(paths.session, (request, reply): Session => {
-    if (access === undefined) return sessionOf(request, false);
+    if (access === undefined) return sessionOf(false);
     const ticket = usedTickets.redeem(shownToken(request.headers) ?? '', access.token(), Date.now());
     if (ticket === 'expired' || ticket === 'used')
       throw new ProblemError(
@@ -93,7 +91,7 @@ export function addAccessCheck(
     // A program keeps its cookies to itself, and needs no secret.
     const id = request.headers[pageOriginHeader] === undefined ? undefined : randomBytes(12).toString('hex');
     setCookie(request, reply, sessionCookie(access.token(), Date.now() + lifetimeMs, id), lifetimeMs);
-    return { ...sessionOf(request, true), ...(id !== undefined && { secret: sessionSecret(access.token(), id) }) };
+    return { ...sessionOf(true), ...(id !== undefined && { secret: sessionSecret(access.token(), id) }) };
   });
   app.post(paths.signInTickets, (request, reply): SignInTicket => {
     if (access === undefined)
@@ -107,23 +105,8 @@ export function addAccessCheck(
   });
   app.delete(paths.session, (request, reply) => {
     if (access !== undefined) setCookie(request, reply, `${sessionCookieName(access.token())}=`, 0);
-    return sessionOf(request, false);
+    return sessionOf(false);
   });
-}
-
-/** Whether other machines can reach a gateway with these settings, directly or through a proxy. */
-export function isExposed({ listen, allowedHosts }: Pick<GatewaySettings, 'listen' | 'allowedHosts'>): boolean {
-  return !isLoopbackName(listen.host) || allowedHosts.some((host) => !isLoopbackName(host));
-}
-
-/**
- * Under the scope `remote`, the loopback address behaves as if the gateway listened only there. The address that the
- * client has dialled decides, and not the client's own address.
- */
-export function scopeAt(localAddress: string | undefined, scope: Access['scope']): 'write' | 'all' {
-  if (scope !== 'remote') return scope;
-  const dialled = (localAddress ?? '').replace(/^::ffff:/, '');
-  return dialled === '::1' || dialled.startsWith('127.') ? 'write' : 'all';
 }
 
 function shownSession({ headers, query, routeOptions }: FastifyRequest): ShownSession {
@@ -136,10 +119,9 @@ function shownSession({ headers, query, routeOptions }: FastifyRequest): ShownSe
 }
 
 /** The files of the page hold no data, and the sign-in needs them. */
-function needsToken(request: FastifyRequest, access: Access): boolean {
+function needsToken(request: FastifyRequest, { scope }: Access): boolean {
   const { method } = request;
   const { url } = request.routeOptions;
-  const scope = scopeAt(request.raw.socket.localAddress, access.scope);
   if (url === paths.session) return false;
   if (signedPaths.has(url)) return scope === 'all';
   return (method !== 'GET' && method !== 'HEAD') || (scope === 'all' && url?.startsWith('/v1/') === true);

@@ -14,7 +14,7 @@ import {
   webSocketCloseCodes,
 } from '@starling/runtime/http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { type Access, addAccessCheck, isExposed } from './access.js';
+import { type Access, addAccessCheck } from './access.js';
 import { addBrowserChecks, securityHeaders } from './browser-checks.js';
 import type { Certificates } from '@starling/runtime/certificates';
 import { Comparison } from './comparison.js';
@@ -30,7 +30,7 @@ import { addPolicyEdits } from './policy-edits.js';
 import { addProxy, querystring } from './proxy.js';
 import { type Relay, relayPair, type RelayPair } from './relay.js';
 import { followRevocations } from './revocations.js';
-import type { GatewaySettings } from './settings.js';
+import { type GatewaySettings, isExposed } from './settings.js';
 import type { TargetSettings } from './target-list.js';
 import type { Target } from './target.js';
 import { Targets, type TargetsOptions } from './targets.js';

@@ -15,7 +15,6 @@ import {
 import { CertificateError } from '@starling/runtime/certificates';
 import { openMetricsPort } from '@starling/runtime/http';
 import closeWithGrace from 'close-with-grace';
-import { isExposed } from './access.js';
 import { openAddressFile } from './address-file.js';
 import { readCertificates, watchCertificates } from './certificates.js';
 import { gatewayLimits } from './gateway-limits.js';
@@ -56,18 +55,16 @@ async function run(): Promise<void> {
       { notAfter: new Date(certificates.notAfterMs).toISOString() },
       'The certificate of the gateway has expired; waiting for a new one',
     );
-  let token = settings.tokenFile === null ? '' : readTokenFile(settings.tokenFile);
-  if (settings.tokenFile === null && isExposed(settings))
-    log.warn(
-      'The page has no token: anyone who reaches it can read all values, silence notifications and forget nodes. Set STARLING_GATEWAY_TOKEN_FILE',
-    );
+  const { tokenScope: scope } = settings;
+  const tokenFile = scope === 'none' ? null : settings.tokenFile;
+  let token = tokenFile === null ? '' : readTokenFile(tokenFile);
   const addresses = new AddressMemory({
     file: settings.addressFile === null ? undefined : openAddressFile(settings.addressFile, log),
     patienceMs: lookupPatienceMs,
   });
   const gateway = await openGateway({
     lookup: addresses.lookup,
-    access: settings.tokenFile === null ? undefined : { scope: settings.tokenScope, token: () => token },
+    access: scope === 'none' || tokenFile === null ? undefined : { scope, token: () => token },
     settings,
     certificates,
     pageDir,
@@ -85,9 +82,9 @@ async function run(): Promise<void> {
     throw error;
   });
   const stopTargets = watchTargetsFile(settings, additionalTargets, { gateway, addresses }, log);
-  const stopToken = watchTokenFile(settings, token, log, (changed) => {
+  const stopToken = watchTokenFile(tokenFile, token, log, (changed) => {
     token = changed;
-    if (settings.tokenScope !== 'write') gateway.closeStreams();
+    if (scope === 'all') gateway.closeStreams();
   });
   const stopCertificates = watchCertificates({
     places,
@@ -148,7 +145,7 @@ function watchTargetsFile(
 
 /** Returns a function that stops it. */
 function watchTokenFile(
-  { tokenFile }: GatewaySettings,
+  tokenFile: string | null,
   current: string,
   log: Log,
   onChanged: (token: string) => void,

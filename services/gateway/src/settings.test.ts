@@ -7,6 +7,7 @@ const needed = {
   STARLING_CERTIFICATE_DIR: '/certificate',
   STARLING_TRUST_DIR: '/trust',
 };
+const withToken = { ...needed, STARLING_GATEWAY_TOKEN_FILE: '/token' };
 
 function errorsOf(environment: Record<string, string>, args: string[] = []): string {
   try {
@@ -34,7 +35,7 @@ describe('the settings', () => {
   });
 
   it('prefer flags to variables', () => {
-    const settings = readGatewaySettings({ ...needed, STARLING_LOG_LEVEL: 'warn' }, [
+    const settings = readGatewaySettings({ ...withToken, STARLING_LOG_LEVEL: 'warn' }, [
       '--listen',
       '[::1]:80',
       '--targets=x=https://[::1]:1,y=https://node.example:2',
@@ -55,7 +56,7 @@ describe('the settings', () => {
 
   it('accept a wildcard only for all names below a domain', () => {
     expect(
-      readGatewaySettings({ ...needed, STARLING_GATEWAY_ALLOWED_HOSTS: '*.Example.com' }, []).allowedHosts,
+      readGatewaySettings({ ...withToken, STARLING_GATEWAY_ALLOWED_HOSTS: '*.Example.com' }, []).allowedHosts,
     ).toEqual(['*.example.com']);
     for (const host of ['*', '*.', 'a.*', '*example.com', '*.*.example.com', '*.10.0.0.1'])
       expect(errorsOf({ ...needed, STARLING_GATEWAY_ALLOWED_HOSTS: host }), host).toContain(
@@ -118,4 +119,31 @@ describe('the settings', () => {
   ])('are rejected with %s', (_what, changes) =>
     expect(errorsOf({ ...needed, ...changes })).toContain('STARLING_GATEWAY_TARGETS'),
   );
+});
+
+describe('the token', () => {
+  it('guards reading by default, and on a host that has stored the scope remote', () => {
+    expect(readGatewaySettings(withToken, []).tokenScope).toBe('all');
+    expect(readGatewaySettings({ ...withToken, STARLING_GATEWAY_TOKEN_SCOPE: 'remote' }, []).tokenScope).toBe('all');
+    expect(readGatewaySettings(withToken, ['--token-scope=write']).tokenScope).toBe('write');
+  });
+
+  it.each([
+    '--listen=0.0.0.0:8080',
+    '--listen=[::]:8080',
+    '--listen=192.0.2.1:8080',
+    '--allowed-hosts=localhost,page.example',
+    '--allowed-hosts=*.example.com',
+  ])('is required with %s, unless the scope is none', (flag) => {
+    const bothWays = /STARLING_GATEWAY_TOKEN_FILE.*STARLING_GATEWAY_TOKEN_SCOPE=none/;
+    expect(errorsOf(needed, [flag])).toMatch(bothWays);
+    expect(errorsOf(needed, [flag, '--token-scope=write'])).toMatch(bothWays);
+    expect(errorsOf(needed, [flag, '--token-scope=none'])).toBe('');
+    expect(errorsOf(withToken, [flag])).toBe('');
+  });
+
+  it('is required at the loopback address only if the owner has set the scope all', () => {
+    expect(errorsOf(needed, ['--listen=[::1]:8080', '--allowed-hosts=localhost'])).toBe('');
+    expect(errorsOf(needed, ['--token-scope=all'])).toContain('needs STARLING_GATEWAY_TOKEN_FILE');
+  });
 });

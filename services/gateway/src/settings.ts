@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { hostName } from '@starling/contract';
+import { hostName, isLoopbackName } from '@starling/contract';
 import type { Result } from '@starling/gossip/format';
 import {
   type LogOptions,
@@ -85,7 +85,7 @@ export const gatewaySettingDefinitions = {
       'GATEWAY_WARNING',
       null,
       readText(/^.{1,300}$/, 'one line of at most 300 characters'),
-      'A line that the page always shows, in place of `GATEWAY_HINT`. The chart sets it if every pod can use the web UI without a token.',
+      'A line that the page always shows, in place of `GATEWAY_HINT`.',
     ),
     isText: true,
   },
@@ -109,9 +109,9 @@ export const gatewaySettingDefinitions = {
   ),
   tokenScope: setting(
     'GATEWAY_TOKEN_SCOPE',
-    'write',
-    readOneOf('write', 'remote', 'all'),
-    'What needs the token: `write` (every request that changes something, except what an operator has signed), `remote` (also reading, except at the loopback address), or `all` (also reading).',
+    'all',
+    readTokenScope,
+    'What needs the token: `all` (reading too), `write` (only changes that no operator has signed), or `none` (nothing, for owners with their own login). Unless it is `none`, a gateway that listens beyond its loopback address or allows a host name needs `GATEWAY_TOKEN_FILE`.',
   ),
   userHeader: setting(
     'GATEWAY_USER_HEADER',
@@ -142,20 +142,45 @@ export const gatewaySettingDefinitions = {
 /** Variables of a node are errors here: STARLING_LISTEN is probably meant to be STARLING_GATEWAY_LISTEN. */
 const ignoredVariables = /^STARLING_(?:TEST_|GATEWAY_LOGIN_FILE$)/;
 
+const missingTokenError =
+  'STARLING_GATEWAY_LISTEN or STARLING_GATEWAY_ALLOWED_HOSTS lets other machines reach the web UI, so it needs a token. ' +
+  'Set STARLING_GATEWAY_TOKEN_FILE to a file with the output of "openssl rand -hex 32". ' +
+  'If your own login guards the web UI, set STARLING_GATEWAY_TOKEN_SCOPE=none instead. ' +
+  'See "Required actions" of 0.10.0 in CHANGELOG.md';
+
 /** @throws SettingsError */
 export function readGatewaySettings(
   environment: Readonly<Record<string, string | undefined>>,
   args: readonly string[],
 ): GatewaySettings {
-  const { values, errors } = readTable(gatewaySettingDefinitions, environment, args, ignoredVariables);
-  if ((values.tokenScope === 'all' || values.tokenScope === 'remote') && values.tokenFile === null)
-    errors.push(`STARLING_GATEWAY_TOKEN_SCOPE=${values.tokenScope} needs STARLING_GATEWAY_TOKEN_FILE`);
+  // Read the scope without its default, because an owner who sets `all` relies on a token also at the loopback address.
+  const table = {
+    ...gatewaySettingDefinitions,
+    tokenScope: { ...gatewaySettingDefinitions.tokenScope, fallback: null },
+  };
+  const { values, errors } = readTable(table, environment, args, ignoredVariables);
+  if (errors.length === 0 && values.tokenFile === null && values.tokenScope !== 'none') {
+    if (isExposed(values as Values)) errors.push(missingTokenError);
+    else if (values.tokenScope === 'all')
+      errors.push('STARLING_GATEWAY_TOKEN_SCOPE=all needs STARLING_GATEWAY_TOKEN_FILE');
+  }
   if (errors.length === 0 && (values.userHeader === null) !== (values.trustedProxies?.length === 0))
     errors.push('STARLING_GATEWAY_USER_HEADER and STARLING_GATEWAY_TRUSTED_PROXIES work only together');
   if (errors.length > 0) throw new SettingsError(errors);
   const { logLevel, logFormat, ...settings } = values as Values;
   const installation = environment['KUBERNETES_SERVICE_HOST'] ? 'kubernetes' : settings.installation;
-  return Object.freeze({ ...settings, installation, log: { level: logLevel, format: logFormat } });
+  const tokenScope = values.tokenScope ?? gatewaySettingDefinitions.tokenScope.fallback;
+  return Object.freeze({ ...settings, installation, tokenScope, log: { level: logLevel, format: logFormat } });
+}
+
+/** Whether other machines can reach a gateway with these settings, directly or through a proxy. */
+export function isExposed({ listen, allowedHosts }: Pick<GatewaySettings, 'listen' | 'allowedHosts'>): boolean {
+  return !isLoopbackName(listen.host) || allowedHosts.some((host) => !isLoopbackName(host));
+}
+
+/** The stored gateway.env of a host may hold `remote`, which `starling invite --ssh --page` of 0.9.0 wrote. */
+function readTokenScope(text: string): Result<'all' | 'write' | 'none'> {
+  return readOneOf('all', 'write', 'none')(text === 'remote' ? 'all' : text);
 }
 
 function readTargets(text: string): Result<ConfiguredTargets> {

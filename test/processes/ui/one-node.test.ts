@@ -49,7 +49,7 @@ async function startNode(): Promise<void> {
   node = network.run(program);
   tokenFile = join(network.folder, 'token');
   writeFileSync(tokenFile, `${token}\n`);
-  const settings = { STARLING_GATEWAY_TOKEN_FILE: tokenFile, STARLING_GATEWAY_TOKEN_SCOPE: 'all' };
+  const settings = { STARLING_GATEWAY_TOKEN_FILE: tokenFile };
   [{ url }] = await Promise.all([startGateway(network, today.gateway, [node], settings), node.self()]);
 }
 
@@ -182,6 +182,7 @@ describe.skipIf(browserSkipReason !== '')(`A person${browserSkipReason}`, () => 
     fillQueues(node, { phone: 2 });
     const { url: ownUrl } = await startGateway(network, today.gateway, [node], {
       STARLING_GATEWAY_TOKEN_FILE: tokenFile,
+      STARLING_GATEWAY_TOKEN_SCOPE: 'write',
     });
     const idOf = async () => /(\S+) .*still open.*Queue phone is full/.exec((await command('incidents'))[1])?.[1];
     await expect.poll(idOf, { timeout: deadlineMs }).toBeDefined();
@@ -212,7 +213,6 @@ describe.skipIf(browserSkipReason !== '')(`A person${browserSkipReason}`, () => 
     async () => {
       const { url: ownUrl } = await startGateway(network, today.gateway, [node], {
         STARLING_GATEWAY_TOKEN_FILE: tokenFile,
-        STARLING_GATEWAY_TOKEN_SCOPE: 'all',
         STARLING_GATEWAY_USER_HEADER: 'Remote-User',
         STARLING_GATEWAY_TRUSTED_PROXIES: '127.0.0.1',
       });
