@@ -11,7 +11,6 @@ import {
   type MetricsSources as NodeSources,
 } from '../../services/node/src/metrics/metrics.js';
 import { defaultRules, type Rules } from '../../services/features/src/core/rules/rules.js';
-import { deprecatedFamily } from '../../services/node/src/metrics/deprecated-exposition.js';
 import { networkExposition } from '../../services/node/src/metrics/network-exposition.js';
 import { settingDefinitions } from '../../services/node/src/settings.js';
 import {
@@ -150,7 +149,6 @@ export const metricNames: readonly string[] = [
   ...programMetrics,
   ...Object.values(jobMetrics),
   ignoredOptionMetric,
-  deprecatedFamily,
   ...(networkTable().match(/starling_\w+/g) ?? []),
 ];
 

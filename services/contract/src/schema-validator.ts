@@ -18,7 +18,6 @@ export interface Schema {
   readonly maxItems?: number;
   readonly anyOf?: readonly Schema[];
   readonly description?: string;
-  readonly deprecated?: boolean;
 }
 
 type TypeName = 'string' | 'number' | 'integer' | 'boolean' | 'null' | 'object' | 'array';
@@ -86,7 +85,6 @@ const keywords: Readonly<Record<keyof Schema, (schema: Schema) => Validator>> = 
     return (value) => checks.some((check) => check(value));
   },
   description: () => () => true,
-  deprecated: () => () => true,
 };
 
 /** @throws Error if the schema contains an unsupported keyword */

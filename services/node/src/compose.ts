@@ -12,7 +12,6 @@ import {
   withListenErrors,
 } from '@starling/network';
 import { blockFilesIn } from './block-files.js';
-import { DeprecatedFields } from './api/deprecated-fields.js';
 import type { Settings } from './own-settings.js';
 import { telemetryOnlyMode } from './telemetry-only.js';
 import { UnsavedFiles } from './unsaved-files.js';
@@ -138,14 +137,11 @@ async function startParts(base: NodeBase, mode: NodeMode, unsaved: UnsavedFiles,
   runningMode = await mode.start(base, features, { member, view, labels, certificates, registry }, onStop);
   const { findings, checks } = runningMode;
 
-  const deprecated = settings.deprecatedFields ? new DeprecatedFields(view, clock) : undefined;
-  onStop(() => deprecated?.close());
   const api = await withListenErrors('STARLING_API_LISTEN', settings.api.listen, () =>
     platform.startApi({
       view,
       findings,
       handlers: features.handlers,
-      deprecated,
       dismiss: (ids, areRunning) => memory.dismiss(ids, areRunning),
       onViewed: (node) => driver.feed({ type: 'node-watched', node }),
       onRead: () => driver.feed({ type: 'network-watched' }),
@@ -168,7 +164,6 @@ async function startParts(base: NodeBase, mode: NodeMode, unsaved: UnsavedFiles,
     engine,
     driver,
     api,
-    deprecated,
     measuring,
     checks: () => checks?.() ?? [],
   });

@@ -38,13 +38,6 @@ export interface EventSelection {
   readonly hasAll?: boolean;
 }
 
-export interface TimedValue {
-  readonly metric: string;
-  readonly value: number;
-  /** When the node published it, by its own clock. */
-  readonly atMs: number;
-}
-
 export interface NetworkReader {
   /** Returns a function that ends the subscription. */
   subscribe(listener: Partial<ChangeListener>): () => void;
@@ -76,14 +69,11 @@ export interface NetworkReader {
   incidents(logged: readonly LoggedIncident[], node?: NodeId): Promise<LoggedIncident[]>;
   /** The definitions of the metrics of these nodes, or of all, by the ids in their `values`. */
   metrics(nodes?: readonly NodeId[]): Record<string, MetricInfo>;
-  definition(id: string): MetricInfo | undefined;
   /** The id of the node with this id or name; null if there is none. @throws ProblemError if several nodes have the name */
   findId(idOrName: string): NodeId | null;
   /** Null for an unknown node, as are `detail` and `proof`. `metrics` selects among the values. */
   node(id: NodeId, metrics?: ReadonlySet<string>): NodeSummary | null;
   detail(id: NodeId): NodeDetail | null;
-  /** The measured values of some metrics, at a fraction of the cost of `node`. Null if the node has no sample. */
-  timedValues(id: NodeId, metrics: ReadonlySet<string>): { incarnation: number; values: TimedValue[] } | null;
   /** What a third party needs to verify the records of the node. */
   proof(id: NodeId): NodeProof | null;
   /** The current record of a node; undefined if it has published none since it started, or it is unreadable. */

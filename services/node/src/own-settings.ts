@@ -56,12 +56,7 @@ export const ownSettings = {
   advertise: networkSettingDefinitions.advertise,
   advertiseIps: networkSettingDefinitions.advertiseIps,
   ...apiSettingDefinitions,
-  deprecatedFields: setting(
-    'DEPRECATED_FIELDS',
-    'true',
-    readBoolean,
-    'Also serves the deprecated fields of the API and `starling_node_value` (docs/reference/compatibility.md). `false` makes responses and scrapes smaller.',
-  ),
+  deprecatedFields: setting('DEPRECATED_FIELDS', null, readBoolean, 'Has no effect.'),
   metricsListen: setting('METRICS_LISTEN', '127.0.0.1:9742', readHostPort, '/metrics, /livez and /readyz (HTTP).'),
   dataDir: networkSettingDefinitions.dataDir,
   certificates: setting(
@@ -225,7 +220,7 @@ export interface TelemetrySettings extends Pick<
   readonly userMetrics: UserMetricSources;
 }
 
-export interface Settings extends NetworkSettings, Pick<ValidValues, 'deprecatedFields' | 'metricsListen'> {
+export interface Settings extends NetworkSettings, Pick<ValidValues, 'metricsListen'> {
   readonly isTelemetryOnly: boolean;
   readonly api: ApiSettings;
   readonly certificates: CertificateSettings;
@@ -268,7 +263,7 @@ export function readSettingsWith(
   args: readonly string[],
 ): Settings {
   const settingDefinitions = { ...ownSettings, ...featureSettings };
-  // An image of 0.7.0 refuses unknown variables with the prefix, so the chart passes this setting under another name.
+  // The chart of 0.9.0 passes this setting under another name.
   const variables = { STARLING_HELM_RELEASE: environment['HELM_RELEASE_OF_STARLING'], ...environment };
   const { values, errors } = readTable(settingDefinitions, variables, args, ignoredVariables);
   if (values.apiPlaintext === true && values.apiListen !== null && !isLoopback(values.apiListen.host))
@@ -287,7 +282,6 @@ export function readSettingsWith(
     ...(valid.telemetryOnly && { labels: { ...network.labels, [modeLabel]: 'telemetry' } }),
     isTelemetryOnly: valid.telemetryOnly,
     api: apiSettingsOf(valid, valid.listen, environment, args),
-    deprecatedFields: valid.deprecatedFields,
     metricsListen: valid.metricsListen,
     certificates,
     kubernetes,

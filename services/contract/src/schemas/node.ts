@@ -29,21 +29,17 @@ export const absence = {
     'Why the node is absent, as reported by Kubernetes (discovery.endpointSlices). Unsigned local knowledge of the answering node; other nodes may not have it',
 } as const;
 
-export const metricInfo = object(
-  {
-    name: { type: 'string', description: 'Such as `system.disk.io`, or chosen by a user' },
-    attributes: { type: 'object', additionalProperties: { type: 'string' } },
-    unit: { type: 'string', description: 'UCUM unit' },
-    type: {
-      type: 'string',
-      enum: ['counter', 'gauge'],
-      description: 'A counter is cumulative: its rate is the difference of two values, divided by that of their times',
-    },
-    slow: { type: 'boolean', description: 'Read only with every tenth sample, at the `slowSampleTime` of the node' },
-    deprecated: { type: 'boolean', description: 'True if the answering node derives it for older programs' },
+export const metricInfo = object({
+  name: { type: 'string', description: 'Such as `system.disk.io`, or chosen by a user' },
+  attributes: { type: 'object', additionalProperties: { type: 'string' } },
+  unit: { type: 'string', description: 'UCUM unit' },
+  type: {
+    type: 'string',
+    enum: ['counter', 'gauge'],
+    description: 'A counter is cumulative: its rate is the difference of two values, divided by that of their times',
   },
-  ['deprecated'],
-);
+  slow: { type: 'boolean', description: 'Read only with every tenth sample, at the `slowSampleTime` of the node' },
+});
 
 export const metricDefinitions = {
   type: 'object',
@@ -181,9 +177,7 @@ const newestRecord = {
   view: { type: ['string', 'null'], description: "Digest of that node's settled view, 16 hexadecimal digits" },
 } as const;
 
-const verified = { type: 'boolean', deprecated: true, description: 'Always true' } as const;
-
-export const node = object({ ...nodeState, ...newestRecord, verified }, [...optionalNodeProperties, 'verified']);
+export const node = object({ ...nodeState, ...newestRecord }, optionalNodeProperties);
 
 export const certificate = object({
   fingerprint: { type: 'string', description: 'SHA-256 of the leaf certificate, hexadecimal' },
@@ -220,12 +214,6 @@ export const nodeDetail = object(
       }),
       description: 'What the node cannot measure by design; absent if there is nothing. What has failed is a condition',
     },
-    metrics: {
-      type: 'array',
-      items: object({ name: { type: 'string' }, unit: { type: 'string' }, type: metricInfo.properties.type }),
-      deprecated: true,
-      description: 'Only the metrics of commit 4f608e4. Use `metrics` of the response',
-    },
   },
-  [...optionalNodeProperties, 'verified', 'metrics', 'unmeasured'],
+  [...optionalNodeProperties, 'unmeasured'],
 );

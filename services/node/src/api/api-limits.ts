@@ -22,7 +22,7 @@ export const apiLimits = {
   /** A client with more unsent data than this gets no further messages until it has caught up. */
   maxBufferedBytes: 262_144,
   /** A message about more nodes is written in fragments, between which the node does other work. */
-  maxNodesInOnePiece: { plain: 500, deprecated: 100 },
+  maxNodesInOnePiece: 500,
   /** See `WebSocketLiveness`. */
   pingIntervalMs: 10_000,
   maxSilenceMs: 30_000,

@@ -88,19 +88,16 @@ export async function createApiServer(options: ApiOptions): Promise<ApiServer> {
       handlers: routeHandlers({ ...options, view }),
       streams: () => {
         if (own === undefined)
-          streams.push((own = new Streams(view, options.findings, cluster, clock, options.deprecated, options.onRead)));
+          streams.push((own = new Streams(view, options.findings, cluster, clock, options.onRead)));
         return own;
       },
     };
   };
   const [trusted, members] = [audienceFor(options.view), audienceFor(withoutConnections(options.view))];
-  addRoutes(
-    httpApp,
-    ({ raw }) =>
-      options.showsConnectionsToMembers === true || maySeeConnections(raw.socket, options.tls()?.chainPem)
-        ? trusted
-        : members,
-    options.deprecated,
+  addRoutes(httpApp, ({ raw }) =>
+    options.showsConnectionsToMembers === true || maySeeConnections(raw.socket, options.tls()?.chainPem)
+      ? trusted
+      : members,
   );
   const countStreams = (): number => streams.reduce((sum, { size }) => sum + size, 0);
   const close = async () => {

@@ -1,7 +1,6 @@
 import type { RouteHandlers } from '@starling/contract';
 import type { HostPort } from '@starling/runtime';
 import type { TlsCertificates } from '@starling/runtime/certificates';
-import type { DeprecatedFields } from './deprecated-fields.js';
 import type { NodeHandlerOptions } from './node-handlers.js';
 
 export interface ApiOptions extends NodeHandlerOptions {
@@ -9,8 +8,6 @@ export interface ApiOptions extends NodeHandlerOptions {
   readonly handlers: Partial<RouteHandlers>;
   /** Called for each request except health checks, and regularly while a stream is open. */
   readonly onRead?: () => void;
-  /** Undefined if they are turned off. */
-  readonly deprecated?: DeprecatedFields | undefined;
   /** Otherwise only a gateway and the certificate of this node can read its connections. */
   readonly showsConnectionsToMembers?: boolean;
   /** Otherwise only a gateway and the certificate of this node can change something. */

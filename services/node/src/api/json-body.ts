@@ -12,15 +12,6 @@ export type LazyBody<Body> = {
     : Body[Field] | (() => Body[Field]);
 };
 
-/** An object whose fields are produced while they are written. */
-export class LazyObject {
-  readonly entries: Iterable<readonly [string, unknown]>;
-
-  constructor(entries: LazyObject['entries']) {
-    this.entries = entries;
-  }
-}
-
 /** Characters. A response that is shorter shows a single moment, and has a `Content-Length`. */
 const maxWholeLength = 131_072;
 /** Characters in each chunk of a longer response. Larger chunks survive the young generation, and inflate the heap. */
@@ -44,13 +35,12 @@ export function jsonBody(body: object): string | Readable {
 export function* jsonPieces(body: object): Generator<string, void> {
   let separator = '';
   yield '{';
-  for (const [name, field] of body instanceof LazyObject ? body.entries : Object.entries(body)) {
+  for (const [name, field] of Object.entries(body)) {
     const value: unknown = typeof field === 'function' ? field() : field;
     if (value === undefined) continue;
     yield `${separator}${JSON.stringify(name)}:`;
     separator = ',';
     if (isList(value)) yield* piecesOfList(value);
-    else if (value instanceof LazyObject) yield* jsonPieces(value);
     else yield JSON.stringify(value);
   }
   yield '}';

@@ -14,7 +14,6 @@ import {
 import { addStreamRoute, type HttpApp, readerKeyOf } from '@starling/runtime/http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { senderOf } from './client-identity.js';
-import { declinesDeprecated, type DeprecatedFields } from './deprecated-fields.js';
 import { jsonBody } from './json-body.js';
 import type { Streams } from './streams.js';
 
@@ -27,11 +26,7 @@ export interface Audience {
   readonly streams: () => Streams;
 }
 
-export function addRoutes(
-  httpApp: HttpApp,
-  audienceOf: (request: FastifyRequest) => Audience,
-  deprecated?: DeprecatedFields,
-): void {
+export function addRoutes(httpApp: HttpApp, audienceOf: (request: FastifyRequest) => Audience): void {
   const { app } = httpApp;
   const routes = Object.entries<ApiRoute>(apiRoutes);
   for (const [operationId, route] of routes)
@@ -40,8 +35,7 @@ export function addRoutes(
       if (route.method === 'POST') Object.assign(request, senderOf(request));
       if (route === apiRoutes.getSeries || route === apiRoutes.listSeries)
         Object.assign(request, { reader: readerKeyOf(request) });
-      const body = await (handler ?? rejectUnserved)(request);
-      return deprecated?.response({ operationId, query: request.query, headers: request.headers }, body) ?? body;
+      return (handler ?? rejectUnserved)(request);
     });
   addStreamRoute(httpApp, {
     validate: (request) => {
@@ -49,8 +43,7 @@ export function addRoutes(
         throw new ProblemError('too-many-streams', 'Close an unused page or stream, then try again.');
     },
     query: queries.deprecated,
-    accept: (socket, resume, request) =>
-      audienceOf(request).streams().accept(socket, resume, declinesDeprecated(request)),
+    accept: (socket, resume, request) => audienceOf(request).streams().accept(socket, resume),
   });
   const writable = new Set(routes.flatMap(([, { method, path }]) => (method === 'POST' ? path : [])));
   for (const url of [...routes.map(([, { path }]) => path), paths.stream, paths.openapi])

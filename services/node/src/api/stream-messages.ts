@@ -1,7 +1,6 @@
 import type { ChangesMessage, NodeSummary, SnapshotMessage, StreamedNode, StreamedRecords } from '@starling/contract';
 import { mainMetrics } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import type { DeprecatedFields, MessageExtension } from './deprecated-fields.js';
 import type { NetworkReader } from '../network-reader.js';
 import { apiLimits } from './api-limits.js';
 import type { FindingChanges } from './finding-changes.js';
@@ -23,12 +22,11 @@ export class StreamMessages {
   readonly #journal: Journal;
   readonly #cluster: string;
   readonly #session: string;
-  readonly #deprecated: DeprecatedFields | undefined;
   /** The number that stands for each node in this session. */
   readonly #numbers = new Map<NodeId, number>();
   #lastNumber = 0;
-  /** The messages that lead to frame `#builtFor`, by the frame that the client has (-1 for the snapshot) and `isPlain`. */
-  readonly #built = new Map<string, string>();
+  /** The messages that lead to frame `#builtFor`, by the frame that the client has (-1 for the snapshot). */
+  readonly #built = new Map<number, string>();
   #builtFor = 0;
 
   constructor(
@@ -36,50 +34,40 @@ export class StreamMessages {
     findings: FindingChanges,
     journal: Journal,
     names: { readonly cluster: string; readonly session: string },
-    deprecated?: DeprecatedFields,
   ) {
     this.#view = view;
     this.#findings = findings;
     this.#journal = journal;
     this.#cluster = names.cluster;
     this.#session = names.session;
-    this.#deprecated = deprecated;
   }
 
-  /** @param isPlain without deprecated fields */
-  snapshot(isPlain: boolean): MessageText {
-    return this.#once(`-1 ${isPlain}`, () => this.#buildSnapshot(isPlain));
+  snapshot(): MessageText {
+    return this.#once(-1, () => this.#buildSnapshot());
   }
 
   /** Updates a client from frame `sequence` to the last one: by changes, or by a snapshot if it lags too far behind. */
-  update(sequence: number, isPlain: boolean): MessageText {
-    return this.#once(`${sequence} ${isPlain}`, () => {
+  update(sequence: number): MessageText {
+    return this.#once(sequence, () => {
       const changes = this.#journal.since(sequence);
-      return changes === null ? this.#buildSnapshot(isPlain) : this.#buildChanges(changes, isPlain);
+      return changes === null ? this.#buildSnapshot() : this.#buildChanges(changes);
     });
   }
 
-  #once(key: string, build: () => MessageText): MessageText {
+  #once(sequence: number, build: () => MessageText): MessageText {
     if (this.#builtFor !== this.#journal.sequence) this.#built.clear();
     this.#builtFor = this.#journal.sequence;
-    const message = this.#built.get(key) ?? build();
-    if (typeof message === 'string') this.#built.set(key, message);
+    const message = this.#built.get(sequence) ?? build();
+    if (typeof message === 'string') this.#built.set(sequence, message);
     return message;
   }
 
   /** `ids`: the nodes with a new record. */
-  #build(
-    fields: OwnFields<Message>,
-    ids: readonly NodeId[],
-    hasNewState: (id: NodeId) => boolean,
-    isPlain: boolean,
-  ): MessageText {
-    const extension = isPlain ? undefined : this.#deprecated?.message(fields.type);
+  #build(fields: OwnFields<Message>, ids: readonly NodeId[], hasNewState: (id: NodeId) => boolean): MessageText {
     const records = new RecordColumns(Date.parse(fields.asOf.time), (id) => this.#numberOf(id));
-    const nodes = this.#eachNode(ids, hasNewState, records, extension);
-    const pieces = jsonPieces({ ...fields, nodes, records: records.columns, ...extension?.fields });
-    const maxNodes = apiLimits.maxNodesInOnePiece[extension === undefined ? 'plain' : 'deprecated'];
-    return ids.length > maxNodes ? pieces : [...pieces].join('');
+    const nodes = this.#eachNode(ids, hasNewState, records);
+    const pieces = jsonPieces({ ...fields, nodes, records: records.columns });
+    return ids.length > apiLimits.maxNodesInOnePiece ? pieces : [...pieces].join('');
   }
 
   /** Yields the entries of `nodes`, and undefined for a node that is only in `records`. */
@@ -87,19 +75,16 @@ export class StreamMessages {
     ids: readonly NodeId[],
     hasNewState: (id: NodeId) => boolean,
     records: RecordColumns,
-    extension: MessageExtension | undefined,
-  ): Generator<object | undefined> {
+  ): Generator<StreamedNode | undefined> {
     for (const id of ids) {
-      // Only the deprecated fields need more than the main metrics.
-      const node = this.#view.node(id, extension === undefined ? streamedMetrics : undefined);
+      const node = this.#view.node(id, streamedMetrics);
       if (node === null) continue;
       records.add(node);
-      if (extension !== undefined) yield extension.node(node, this.#numberOf(id), hasNewState(id));
-      else yield hasNewState(id) ? this.#nodeOf(node) : undefined;
+      yield hasNewState(id) ? this.#nodeOf(node) : undefined;
     }
   }
 
-  #buildSnapshot(isPlain: boolean): MessageText {
+  #buildSnapshot(): MessageText {
     const view = this.#view;
     const fields: OwnFields<SnapshotMessage> = {
       type: 'snapshot',
@@ -112,10 +97,10 @@ export class StreamMessages {
       refused: view.refused(),
       ...(view.asOf().isTelemetryOnly !== true && { findings: [...this.#findings.byKey.values()] }),
     };
-    return this.#build(fields, view.ids(), () => true, isPlain);
+    return this.#build(fields, view.ids(), () => true);
   }
 
-  #buildChanges(changes: Changes, isPlain: boolean): MessageText {
+  #buildChanges(changes: Changes): MessageText {
     const view = this.#view;
     const withNewState = new Set(changes.states);
     const forgotten = changes.forgotten.filter((id) => view.node(id) === null);
@@ -135,7 +120,7 @@ export class StreamMessages {
       ...(endedFindings.length > 0 && { endedFindings }),
     };
     for (const id of forgotten) this.#numbers.delete(id);
-    return this.#build(fields, changes.nodes, (id) => withNewState.has(id), isPlain);
+    return this.#build(fields, changes.nodes, (id) => withNewState.has(id));
   }
 
   /** The gateway reads `session` and `sequence` from the first bytes of a message, so they come early. */

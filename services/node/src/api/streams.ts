@@ -3,7 +3,6 @@ import { randomBytes } from 'node:crypto';
 import type { Now } from '@starling/gossip';
 import { chunksInSlices } from '@starling/runtime';
 import { WebSocketLiveness, type WebSocket, webSocketCloseCodes } from '@starling/runtime/http';
-import type { DeprecatedFields } from './deprecated-fields.js';
 import type { FindingsReader, NetworkReader } from '../network-reader.js';
 import { apiLimits } from './api-limits.js';
 import { FindingChanges } from './finding-changes.js';
@@ -14,8 +13,6 @@ import { type MessageText, StreamMessages } from './stream-messages.js';
 interface Client {
   readonly socket: WebSocket;
   readonly liveness: WebSocketLiveness;
-  /** Without deprecated fields. */
-  readonly isPlain: boolean;
   /** The last frame sent to the client. */
   sequence: number;
   /** In the middle of a large message. */
@@ -47,20 +44,13 @@ export class Streams {
     findings: FindingsReader,
     cluster: string,
     clock: { now(): Now },
-    deprecated?: DeprecatedFields,
     onRead?: () => void,
   ) {
     this.#onRead = onRead;
     this.#clock = clock;
     this.#journal = new Journal(() => this.#scheduleFrame(this.#frameIntervalMs));
     this.#findings = new FindingChanges(findings);
-    this.#messages = new StreamMessages(
-      view,
-      this.#findings,
-      this.#journal,
-      { cluster, session: this.session },
-      deprecated,
-    );
+    this.#messages = new StreamMessages(view, this.#findings, this.#journal, { cluster, session: this.session });
     this.#unsubscribe = view.subscribe(this.#journal);
   }
 
@@ -77,14 +67,13 @@ export class Streams {
   }
 
   /** `resume` is `<session>:<sequence>` of the last message that the client has. The caller checks `isFull` before. */
-  accept(socket: WebSocket, resume: string | null, isPlain: boolean = false): void {
+  accept(socket: WebSocket, resume: string | null): void {
     if (this.#closed) return socket.close(webSocketCloseCodes.goingAway, 'the node is stopping');
     // The first message contains all changes so far, so the next frame must not repeat them.
     this.#journal.onFindingsChanged(this.#findings.update());
     this.#journal.closeFrame();
     const client: Client = {
       socket,
-      isPlain,
       liveness: new WebSocketLiveness(socket, apiLimits),
       sequence: this.#journal.sequence,
       isReceiving: false,
@@ -95,7 +84,7 @@ export class Streams {
     socket.on('message', () => socket.close(webSocketCloseCodes.policyViolation, 'this stream takes no messages'));
     const [session, sequence] = (resume ?? '').split(':');
     const canResume = session === this.session;
-    this.#send(client, canResume ? this.#messages.update(Number(sequence), isPlain) : this.#messages.snapshot(isPlain));
+    this.#send(client, canResume ? this.#messages.update(Number(sequence)) : this.#messages.snapshot());
     this.#scheduleFrame(apiLimits.frameIntervalMs);
   }
 
@@ -148,7 +137,7 @@ export class Streams {
     const { socket } = client;
     if (client.sequence === this.#journal.sequence || socket.readyState !== socket.OPEN) return;
     if (client.isReceiving || socket.bufferedAmount > apiLimits.maxBufferedBytes) return;
-    this.#send(client, this.#messages.update(client.sequence, client.isPlain));
+    this.#send(client, this.#messages.update(client.sequence));
     client.sequence = this.#journal.sequence;
   }
 

@@ -230,10 +230,6 @@ export class NetworkState implements NetworkReader {
     );
   }
 
-  definition(id: string): MetricInfo | undefined {
-    return this.#table.metrics.definition(id);
-  }
-
   findId(idOrName: string): NodeId | null {
     if (this.#table.nodes.has(idOrName)) return idOrName;
     const [found, ...others] = findNodes([...this.#table.nodes.values()], idOrName);
@@ -256,12 +252,6 @@ export class NetworkState implements NetworkReader {
     return node === undefined
       ? null
       : this.#updater.anomalies.addTo(node.detail(this.#table.options.clock.now(), this.#table.absenceOf(node)));
-  }
-
-  timedValues(id: NodeId, metrics: ReadonlySet<string>): ReturnType<NetworkReader['timedValues']> {
-    const node = this.#table.nodes.get(id);
-    const values = node?.metrics.timedValues(metrics);
-    return node && values ? { incarnation: node.incarnation, values } : null;
   }
 
   self(): NodeDetail {

@@ -14,12 +14,10 @@ import {
   fromMultiple,
   kinds,
   type NodeId,
-  pickMultiples,
   type SlowSample,
   toHex,
   viewDigestBytes,
 } from '@starling/gossip';
-import type { TimedValue } from '../network-reader.js';
 import type { ReadDescriptor } from './descriptor-reader.js';
 import type { MetricList } from './metric-registry.js';
 import type { NodeSources } from './node-sources.js';
@@ -130,27 +128,6 @@ export class NodeMetrics {
   }
 
   /**
-   * Returns the node's latest values of the given metrics, each with its time. This is much cheaper than decoding all
-   * values. Returns null if the node has published no values.
-   */
-  timedValues(only: ReadonlySet<string>): TimedValue[] | null {
-    const found: TimedValue[] = [];
-    for (const kind of [kinds.sample, kinds.slowSample]) {
-      const bundle = this.#sources.storedWith(this.#id, kind)?.bundle;
-      if (bundle === undefined && kind === kinds.sample) return null;
-      const sample = bundle && this.sampleOf(kind, bundle.payload(kind) ?? new Uint8Array());
-      if (!bundle || !sample) continue;
-      const wanted = selectMetrics(sample.metrics, only);
-      pickMultiples(sample.values, wanted).forEach((multiple, i) => {
-        const metric = sample.metrics[wanted[i] as number] as MetricList[number];
-        if (multiple !== undefined)
-          found.push({ metric: metric.id, value: fromMultiple(multiple, metric), atMs: bundle.timeMs });
-      });
-    }
-    return found;
-  }
-
-  /**
    * Returns the node's latest values, for all metrics or for the metrics in `only`. Each call decodes them again,
    * because keeping the decoded values of 10,000 nodes would take too much memory.
    */
@@ -193,19 +170,4 @@ export class NodeMetrics {
 function timeOf(bundle: DecodedBundle | undefined): string | null {
   const time = new Date(bundle?.timeMs ?? Number.NaN);
   return Number.isNaN(time.getTime()) ? null : time.toISOString();
-}
-
-/**
- * Caches the last result of `selectMetrics` for each metric list. Similar machines share one list, so a result is often
- * reused.
- */
-const selections = new WeakMap<MetricList, { readonly only: ReadonlySet<string>; readonly indexes: number[] }>();
-
-/** Returns the indexes in `metrics` of the metrics whose ids are in `only`. */
-function selectMetrics(metrics: MetricList, only: ReadonlySet<string>): readonly number[] {
-  const known = selections.get(metrics);
-  if (known?.only === only) return known.indexes;
-  const indexes = metrics.flatMap(({ id }, index) => (only.has(id) ? index : []));
-  selections.set(metrics, { only, indexes });
-  return indexes;
 }

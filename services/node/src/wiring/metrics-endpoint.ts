@@ -3,9 +3,7 @@ import type { CheckInfo, Finding, NodeSummary } from '@starling/contract';
 import type { Engine } from '@starling/gossip';
 import type { MetricsPort } from '@starling/runtime/http';
 import { type CertificateSource, type Driver, withListenErrors } from '@starling/network';
-import type { DeprecatedFields } from '../api/deprecated-fields.js';
 import { checkExposition } from '../metrics/check-exposition.js';
-import { deprecatedExposition, deprecatedFamily } from '../metrics/deprecated-exposition.js';
 import { maxForeignFindings, selectFindings } from '../metrics/finding-selection.js';
 import { createMetrics, type Metrics } from '../metrics/metrics.js';
 import { type ExpositionOptions, machineExposition, networkExposition } from '../metrics/network-exposition.js';
@@ -25,7 +23,6 @@ export interface StartedParts {
   readonly engine: Engine;
   readonly driver: Driver;
   readonly api: Api;
-  readonly deprecated: DeprecatedFields | undefined;
   readonly measuring: Measuring;
   readonly checks: () => readonly CheckInfo[];
 }
@@ -146,9 +143,6 @@ export class MetricsEndpoint {
     const options = { ...this.#options(this.#findings), valuesOf: this.#onNetworkScraped(client) };
     yield* networkExposition(this.#view, { ...options, lastKnown: this.#lastKnown });
     yield* checkExposition(this.#started?.checks() ?? []);
-    const deprecated = this.#started?.deprecated;
-    if (deprecated !== undefined)
-      yield* deprecatedExposition(this.#view.eachNode(), (node) => deprecated.valuesOf(node));
   }
 
   get #view(): NetworkState {
@@ -174,7 +168,7 @@ export class MetricsEndpoint {
       findings,
       isTelemetryOnly: this.#base.settings.isTelemetryOnly,
       nameOf: (id) => this.#view.node(id, noMetrics)?.name,
-      reservedNames: new Set([deprecatedFamily, ...this.metrics.registry.getMetricsAsArray().map(({ name }) => name)]),
+      reservedNames: new Set(this.metrics.registry.getMetricsAsArray().map(({ name }) => name)),
     };
   }
 }
