@@ -24,7 +24,7 @@ import {
   toHex,
   type BundleRecord,
 } from '@starling/gossip';
-import { encodeRecap, type Increment, incrementKind, type Recap } from '@starling/features';
+import { encodeRecap, type Increment, incrementKind, type Recap, recapKind } from '@starling/features';
 import { webClusterTagOf, type RecordCheckInput } from './record-check.js';
 
 export const cluster = 'test';
@@ -133,7 +133,7 @@ export async function createCheckInput(
   const series = { metric: 'system.cpu.utilization', hour: [0.25, undefined, 0.5], day: [], dayMaxima: [] };
   const history = await signBundle(8, nowMs - 1_000, [
     {
-      kind: kinds.recap,
+      kind: recapKind.number,
       payload: encodeRecap({ endMs: nowMs - 2_000, lag: 3, ...(predecessor && { predecessor }), series: [series] }),
     },
   ]);

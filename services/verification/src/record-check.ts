@@ -23,7 +23,7 @@ import {
   signingInputOfBundle,
   type SlowSample,
 } from '@starling/gossip/format';
-import { continueRecap, decodeRecap, incrementKind, recapSteps } from '@starling/features';
+import { continueRecap, decodeRecap, incrementKind, recapKind, recapSteps } from '@starling/features';
 import type { MetricInfo, NodeStatus, NodeSummary, RecordResponse, TrustResponse } from '@starling/contract';
 import { webSha256, WebCertificate } from './certificate.js';
 import {
@@ -116,8 +116,8 @@ function readHistory(bundles: readonly Bundle[]): FoundHistory | null {
     bundles
       .filter(({ records }) => records.some((record) => record.kind === kind))
       .sort((a, b) => b.incarnation - a.incarnation || b.sequence - a.sequence)[0];
-  const bundle = newestWith(kinds.recap);
-  const recap = decodeRecap(payloadOf(bundle, kinds.recap));
+  const bundle = newestWith(recapKind.number);
+  const recap = decodeRecap(payloadOf(bundle, recapKind.number));
   if (bundle === undefined || recap === null) return null;
   const descriptor = decodeDescriptor(payloadOf(newestWith(kinds.descriptor), kinds.descriptor));
   const metrics = [...(descriptor?.metrics ?? []), ...(descriptor?.slowMetrics ?? [])];

@@ -23,8 +23,8 @@ const descriptor = bundle(
   encodeDescriptor({ name: 'n', version: '', labels, metrics: [], slowMetrics: [] }),
 );
 const bundles = [
-  bundle(3, kinds.conditions, conditionsKind.encode(conditions)),
-  bundle(2, kinds.conditions, conditionsKind.encode([])),
+  bundle(3, conditionsKind.number, conditionsKind.encode(conditions)),
+  bundle(2, conditionsKind.number, conditionsKind.encode([])),
   descriptor,
 ];
 const node = {
@@ -56,13 +56,13 @@ it.each([
 });
 
 it('conditions of an earlier life do not count', () => {
-  const signed = [descriptor, bundle(9, kinds.conditions, conditionsKind.encode(conditions), 1)];
+  const signed = [descriptor, bundle(9, conditionsKind.number, conditionsKind.encode(conditions), 1)];
   expect(outcomes({ sequence: 1 }, signed)).toBe('passed failed');
   expect(outcomes({ sequence: 1, conditions: undefined }, signed)).toBe('passed');
 });
 
 it('unreadable conditions are not verified as none', () => {
-  const signed = [bundle(3, kinds.conditions, Uint8Array.of(1)), descriptor];
+  const signed = [bundle(3, conditionsKind.number, Uint8Array.of(1)), descriptor];
   expect(outcomes({ conditions: undefined }, signed)).toBe('passed skipped');
   expect(listRecords(signed)[0]?.text).toBe('The signature covers conditions (2:3, unreadable).');
 });

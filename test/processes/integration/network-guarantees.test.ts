@@ -219,7 +219,7 @@ describe('Guarantee 7: Services. Each runs without the others', () => {
       },
     });
     const world: { exports: { createEngine?: typeof createEngine } } = { exports: {} };
-    runInNewContext(readFileSync(join(folder, 'core.cjs'), 'utf8'), world);
+    runInNewContext(readFileSync(join(folder, 'core.cjs'), 'utf8'), Object.assign(world, { TextEncoder, TextDecoder }));
     rmSync(folder, { recursive: true, force: true });
     const make = world.exports.createEngine as typeof createEngine;
     const { privateKey } = generateKeyPairSync('ed25519');
