@@ -5,4 +5,4 @@ requireNode();
 requirePackages();
 requireBuild();
 const { main } = await import('./dist/main.js');
-process.exitCode = await main(['cluster', '--demo', ...process.argv.slice(2)]);
+process.exitCode = await main(['demo', ...process.argv.slice(2)]);

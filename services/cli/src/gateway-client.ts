@@ -207,15 +207,12 @@ export function userName(): string {
   }
 }
 
-/** The node or the gateway lacks the route, as an earlier release does. */
-export class UnknownRouteError extends CommandError {}
-
 export class UnknownMetricError extends CommandError {}
 
 function errorOf({ type, detail }: Problem): CommandError {
   const text = printable(detail);
   if (type === problem('unknown-path', '').type)
-    return new UnknownRouteError(
+    return new CommandError(
       `${text} The node or the gateway may be too old for this command: ask another node with --from.`,
     );
   if (type === problem('telemetry-only', '').type) return new CommandError(`${text} Ask a full node with --from.`);

@@ -36,7 +36,6 @@ export function givenCredentials(url: string): Credentials {
 /** Returns the headers that prove who sends a request to the gateway at `url`. @throws CommandError */
 export function credentialHeaders(url: string, saved: Credentials = {}): Record<string, string> {
   const { token = saved.token, login = saved.login } = givenCredentials(url);
-  // Older gateways read the token only from Authorization.
   if (login === undefined) return token === undefined ? {} : { authorization: `Bearer ${token}` };
   // A password in --url may have escapes that are no UTF-8, so its bytes are sent as they are.
   const bytes = loginsByOrigin.get(new URL(url).origin) ?? Buffer.from(login);

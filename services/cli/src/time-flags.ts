@@ -3,7 +3,7 @@ import { parseDuration, parseTimeAgo, printable, readMoment } from '@starling/co
 import { formatDuration } from '@starling/runtime';
 import { UsageError } from './usage.js';
 
-/** Returns the start of the period as nodes of every release read it. @throws UsageError */
+/** Returns the start of the period in the form that the API takes. @throws UsageError */
 export function readSince(text: string, maxDays: number, nowMs: number = Date.now(), flag: string = '--since'): string {
   const agoMs = parseTimeAgo(text);
   if (agoMs === null) return isoTimeOf(flag, text, nowMs, 'past');
@@ -15,7 +15,7 @@ export function readSince(text: string, maxDays: number, nowMs: number = Date.no
   return formatDuration(agoMs);
 }
 
-/** Returns a delay or a coming time as nodes of every release read it. @throws UsageError */
+/** Returns a delay or a coming time in the form that the API takes. @throws UsageError */
 export function readStart(text: string, nowMs: number): string {
   const delayMs = parseDuration(text.replace(/^\s*in /i, ''));
   return delayMs === null ? isoTimeOf('--start', text, nowMs, 'future') : formatDuration(delayMs);

@@ -1,4 +1,4 @@
-/** `starling cluster`: runs a local cluster until Ctrl+C. */
+/** `starling demo`: runs a local cluster until Ctrl+C. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   healthCheckHeader,
@@ -104,7 +104,7 @@ function stopOnSignal(cluster: LocalCluster, stopping: AbortController): void {
       stopping.abort();
     });
   }
-  // The reader of a pipe has gone, as in `starling cluster | head`.
+  // The reader of a pipe has gone, as in `starling demo | head`.
   for (const output of [process.stdout, process.stderr]) output.on('error', () => stopping.abort());
 }
 
@@ -166,7 +166,7 @@ async function pollStatus(
   isDone: (status: NodesResponse | null) => boolean,
 ): Promise<void> {
   const intervalMs = Math.max(pollIntervalMs, pollMsPerNode * cluster.options.nodes);
-  const url = `${cluster.url}${apiPaths.nodes}?deprecated=false`;
+  const url = `${cluster.url}${apiPaths.nodes}`;
   while (!signal.aborted && !isDone(await readGateway<NodesResponse>(url)))
     await sleep(intervalMs, undefined, { signal }).catch(() => undefined);
 }

@@ -1,4 +1,4 @@
-/** The commands that change the running cluster, such as `starling kill node-7`. */
+/** The commands that change the running cluster, such as `starling demo kill node-7`. */
 import { CommandError, commandExitCodes } from '../usage.js';
 import { clusterPaths } from './cluster-paths.js';
 import { sendControlRequest, type ControlResponse, type ControlRequest } from './control.js';

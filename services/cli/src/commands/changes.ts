@@ -50,7 +50,7 @@ export const changesCommand = defineCommand({
       process.stderr.write(`${answer.omitted} older changes are left out. Name one node to see them.\n`);
     if (answer.withoutJournal.length > 0)
       process.stderr.write(
-        `The changes of ${printable(listOf(answer.withoutJournal))} are unknown: the release is too old, or STARLING_CHANGES is false.\n`,
+        `The changes of ${printable(listOf(answer.withoutJournal))} are unknown: STARLING_CHANGES is false there, or the node runs with telemetry only.\n`,
       );
     return commandExitCodes.done;
   },

@@ -1,7 +1,6 @@
 /** `starling compose-editor`: the service of compose.yaml that signs the web UI's edits of the policy. */
-import { existsSync } from 'node:fs';
 import { defineCommand } from '../command.js';
-import { composeOwners, composePageFolder, editorFolders, editorSocketName } from '../compose/permissions.js';
+import { composeOwners, editorFolders, editorSocketName } from '../compose/permissions.js';
 import { OperatorFolder } from '../hosts/operator-folder.js';
 import { serveEditor, signingEditor } from '../policy/editor.js';
 import { CommandError, commandExitCodes } from '../usage.js';
@@ -14,8 +13,7 @@ export const composeEditor = defineCommand({
     if (process.env['STARLING_IMAGE'] === undefined)
       throw new CommandError('Only compose.yaml runs this command. Run "docker compose up -d".');
     const editor = signingEditor(new OperatorFolder(undefined));
-    const folder = existsSync(editorFolders.socket) ? editorFolders.socket : composePageFolder;
-    const close = await serveEditor(`${folder}/${editorSocketName}`, composeOwners.page, editor);
+    const close = await serveEditor(`${editorFolders.socket}/${editorSocketName}`, composeOwners.page, editor);
     await new Promise((resolve) => process.once('SIGTERM', resolve).once('SIGINT', resolve));
     await close();
     return commandExitCodes.done;

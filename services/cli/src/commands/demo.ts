@@ -56,7 +56,7 @@ const faultCommands = [
   faultCommand('repair', 'end the fault of hang, fail or break-checkout'),
 ];
 
-// These commands were released without the prefix `demo`, so they also exist at the top, where the help omits them.
+// The manual of 0.9.0 promises these commands without the word `demo` too. The help lists them only below `demo`.
 export const kill = controlCommand('kill', 'kill a node or a service (kill -9)');
 export const stop = controlCommand('stop', 'stop a node or a service gracefully');
 export const start = controlCommand('start', 'start a killed or stopped node or service again');

@@ -52,7 +52,6 @@ export function formatExpectations({ nodes }: ExpectationsResponse): string {
       ...node.expectations.map(({ kind, name, owner, state }) => [node.name, kind, name, owner || '-', state]),
       ...(node.omitted === 0 ? [] : [[node.name, '-', `${node.omitted} more`, '-', '-']]),
     ]);
-  if (rows.length === 0)
-    return 'Nothing is expected. Nodes of earlier releases and nodes with STARLING_EXPECTATIONS=false have no expectations.\n';
+  if (rows.length === 0) return 'Nothing is expected. Nodes with STARLING_EXPECTATIONS=false have no expectations.\n';
   return formatTable([['MACHINE', 'KIND', 'NAME', 'OWNER', 'STATE'], ...rows.map((row) => row.map(printable))]);
 }

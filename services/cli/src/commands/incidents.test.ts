@@ -1,4 +1,5 @@
-import type { IncidentInfo } from '@starling/contract';
+import type { IncidentInfo, IncidentResponse } from '@starling/contract';
+import { reportFromLog } from '@starling/features';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../test/support/findings.js';
 import { formatIncident, formatIncidentList, incidentsCsv } from './incidents.js';
@@ -30,8 +31,10 @@ it('the list has the start, the duration and the worst value of each incident, w
   expect(formatIncidentList({ asOf, incidents: [] })).toBe('No incidents in this period.\n');
 });
 
+const describeIncident = (answer: IncidentResponse): string => formatIncident(answer, reportFromLog(answer).report);
+
 it('one incident has its end and advice, without the control characters that a node may send', () => {
-  const text = formatIncident({ asOf, incident: disk, meaning: 'Full.', advice: 'Delete\u001b[2J files.' });
+  const text = describeIncident({ asOf, incident: disk, meaning: 'Full.', advice: 'Delete\u001b[2J files.' });
   expect(text).toMatch(/End +2026-12-21 14:50 UTC\n[^]*What to do +Delete/);
   expect(text).not.toContain('\u001b');
 });
@@ -56,7 +59,7 @@ it('a cause and its victim are one incident, with the id and the severity of the
     expect.stringMatching(/^ +Affected: shop$/),
   ]);
   const whole = { cause, affected: [victim], meaning: 'Full.', advice: '' };
-  expect(formatIncident({ asOf, incident: victim, meaning: 'Down.', advice: '', whole })).toMatch(
+  expect(describeIncident({ asOf, incident: victim, meaning: 'Down.', advice: '', whole })).toMatch(
     /^=host-2 has a full disk\n\nAt its worst +\/srv is 98 % full\n[^]*Affected +shop: down \(30 min[^]*Meaning +Full/,
   );
 });

@@ -9,7 +9,6 @@ import {
   formatSpan,
   type IncidentInfo,
   type IncidentReport,
-  type IncidentReportResponse,
   type IncidentResponse,
   type IncidentRow,
   type IncidentsResponse,
@@ -24,10 +23,9 @@ import {
   titleOfIncident,
   wholeIncidentsOf,
 } from '@starling/contract';
-import { reportFromLog } from '@starling/features';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { queryFlags, UnknownRouteError } from '../gateway-client.js';
+import { queryFlags } from '../gateway-client.js';
 import { formatTable } from '../table.js';
 import { findTeam, teamFlags } from '../team-filter.js';
 import { coloured, jsonFlag, printResult, timeOf } from '../terminal.js';
@@ -79,7 +77,7 @@ export const incidentsCommand = defineCommand({
     if (isOne && withdrawnNote !== undefined) {
       const answer = await api.ask('withdrawIncidentNote', { note: withdrawnNote }, node);
       if (!markdown && note === undefined) {
-        printResult(json, answer, 'The note is withdrawn. Nodes of release 0.5.0 keep their copy.\n');
+        printResult(json, answer, 'The note is withdrawn.\n');
         return commandExitCodes.done;
       }
     }
@@ -92,14 +90,16 @@ export const incidentsCommand = defineCommand({
     }
     if (isOne && markdown) {
       // The text comes from a node, which must not be able to send control sequences to the terminal.
-      const { markdown: text } = await fetchReport(api, node);
+      const { markdown: text } = await api.ask('getIncidentReport', {}, node);
       process.stdout.write(text.split('\n').map(printable).join('\n'));
       return commandExitCodes.done;
     }
     if (isOne) {
       const answer = await api.ask('getIncident', {}, node);
-      const report = json || csv ? undefined : (await fetchReport(api, node)).report;
-      const text = csv ? incidentsCsv([answer.incident]) : formatIncident(answer, report);
+      const text =
+        json || csv
+          ? incidentsCsv([answer.incident])
+          : formatIncident(answer, (await api.ask('getIncidentReport', {}, node)).report);
       printResult(json, answer, text);
       return commandExitCodes.done;
     }
@@ -111,16 +111,6 @@ export const incidentsCommand = defineCommand({
     return commandExitCodes.done;
   },
 });
-
-/** A node or a gateway of a release without reports lacks the route, so the report is then built from its log. */
-async function fetchReport(api: ApiClient, id: string): Promise<IncidentReportResponse> {
-  try {
-    return await api.ask('getIncidentReport', {}, id);
-  } catch (error) {
-    if (!(error instanceof UnknownRouteError)) throw error;
-    return reportFromLog(await api.ask('getIncident', {}, id));
-  }
-}
 
 /** Keeps the entries of the incidents whose cause or victim belongs to the team. */
 export function entriesOwnedBy(entries: readonly IncidentInfo[], isOwn: OwnerFilter): IncidentInfo[] {
@@ -148,8 +138,8 @@ export function formatIncidentList({ asOf, incidents }: IncidentsResponse): stri
   return formatTable([['ID', 'START', 'DURATION', 'SEVERITY', 'INCIDENT'], ...rows]);
 }
 
-export function formatIncident(answer: IncidentResponse, report?: IncidentReport): string {
-  const { events = [], overview = reportFromLog(answer).report.overview ?? [] } = report ?? {};
+export function formatIncident(answer: IncidentResponse, report: IncidentReport): string {
+  const { events, overview = [] } = report;
   const { asOf, whole } = answer;
   const { meaning, advice } = whole ?? answer;
   const victims = whole?.affected ?? [];

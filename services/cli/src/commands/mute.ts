@@ -69,15 +69,11 @@ export const muteCommand = defineCommand({
     checkUsage(values, scope);
     const api = await ApiClient.openAsOperator(values);
     const before = await api.ask('getPolicy');
-    const { mutes } = before;
-    if (mutes === undefined)
-      throw new CommandError(
-        `${printable(before.asOf.name)} is too old for mutes. Upgrade it, or ask another node with --from.`,
-      );
+    const { mutes = [] } = before;
     if (incident === 'list') return listMutes(api, mutes, values.json);
+    if (incident === 'remove') return makeEdit(api, before, { action: 'unmute', name: name ?? '' }, values);
     const { nodes } = await api.ask('listNodes');
     const print = linePrinter(values.json);
-    if (incident === 'remove') return makeEdit(api, before, nodes, { action: 'unmute', name: name ?? '' }, values);
     const fields: Omit<Mute, 'name'> =
       incident === undefined
         ? {
@@ -88,7 +84,7 @@ export const muteCommand = defineCommand({
         : await muteOfIncident(api, incident, nodes, scope);
     const mute = nameMute({ ...fields, ...(reason && { reason }) }, mutes);
     if (incident === undefined && !values.force) await rejectUnknownNames(api, mute, before, nodes);
-    const exitCode = await makeEdit(api, before, nodes, { action: 'mute', mute }, values);
+    const exitCode = await makeEdit(api, before, { action: 'mute', mute }, values);
     if (values['dry-run']) return exitCode;
     print(`Muted for good: ${describeMute(mute)}.`);
     print(`To undo it: ${commandName()} mute remove ${mute.name}`);
@@ -167,17 +163,15 @@ async function listMutes(api: ApiClient, mutes: readonly Mute[], isJson: boolean
 async function makeEdit(
   api: ApiClient,
   before: PolicyResponse,
-  nodes: readonly NodeSummary[],
   edit: Extract<PolicyEdit, { action: 'mute' | 'unmute' }>,
   flags: EditFlags,
 ): Promise<number> {
   const { file, json, 'dry-run': isDryRun } = flags;
-  const versions = nodes.map(({ version }) => version);
-  const section = muteSectionFor(versions, before.text);
+  const section = muteSectionFor([], before.text);
   const print = (lines: readonly string[]): void => lines.map(printable).forEach(linePrinter(json));
   const dryRunLines = isDryRun ? ['Nothing was changed, because of --dry-run.'] : [];
   if (before.origin === 'operator' && (file !== undefined || new OperatorFolder(flags.dir).exists))
-    return editPolicy(api, flags, (policy) => applyEdit(policy, edit, versions));
+    return editPolicy(api, flags, (policy) => applyEdit(policy, edit));
   if (file === undefined) {
     const { canEditPolicy } = await fetchFrom<Session>(api.url, paths.session, schemas.session).catch(
       (): Partial<Session> => ({}),
@@ -190,7 +184,7 @@ async function makeEdit(
     print(edit.action === 'mute' ? linesOfEdit(edit, section).map((line) => `+ ${line}`) : [`- ${edit.name}`]);
     print(dryRunLines);
   } else {
-    await editUnsignedFile(file, flags, (policy) => applyEdit(policy, edit, versions));
+    await editUnsignedFile(file, flags, (policy) => applyEdit(policy, edit));
   }
   printResult(json, { edit }, '');
   return commandExitCodes.done;

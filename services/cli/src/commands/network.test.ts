@@ -16,7 +16,7 @@ const answer = {
 
 it('the network is not called well while a link is bad, and what is not measured comes first', () => {
   expect(formatNetwork(answer, 2)).toBe(`Some links are reported as bad; there is no verdict yet.
-Loss is not measured on 1 of 3 machines: they use TCP, do not report, or run an older version.
+Loss is not measured on 1 of 3 machines: they use TCP, or do not report.
 
 BAD LINK FROM  TO     FAULT
 web-1          web-2  10.0 % loss

@@ -71,7 +71,7 @@ function summaryWithoutFindings({ nodes, badLinks }: NetworkResponse): string {
 function gapsOf({ nodes }: NetworkResponse): string {
   const count = nodes.filter(({ lossRatio }) => lossRatio === null).length;
   if (count === 0) return '';
-  return `Loss is not measured on ${count} of ${nodes.length} machines: they use TCP, do not report, or run an older version.\n`;
+  return `Loss is not measured on ${count} of ${nodes.length} machines: they use TCP, or do not report.\n`;
 }
 
 function worstFirst(a: Figures & { name: string }, b: Figures & { name: string }): number {

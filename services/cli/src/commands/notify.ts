@@ -39,7 +39,7 @@ export const notify = defineCommand({
 });
 
 export function formatReceivers({ receivers }: ReceiversResponse): string {
-  if (receivers.length === 0) return 'No node of release 0.3.0 or later has a receiver.\n';
+  if (receivers.length === 0) return 'No node has a receiver.\n';
   const lines = receivers.flatMap(({ name, senders, routes, incidents }) => [
     `${name} (${senders.length === 0 ? 'no sender has this receiver' : `on ${listOf(senders)}`})`,
     ...(routes.length === 0 ? ['all incidents'] : routes).map((route) => `  gets ${route}`),

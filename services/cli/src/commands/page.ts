@@ -1,5 +1,4 @@
 /** `starling page`: changes the address that the links in messages lead to. */
-import { listOf, printable } from '@starling/contract';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
 import { gatewayFlags } from '../gateway-client.js';
@@ -23,25 +22,19 @@ export const pageCommand = defineCommand({
     const folder = new OperatorFolder(dir);
     const network = folder.network();
     const pageUrl = readPageFlag(address, 'The address of the web UI');
-    const answer = await announcePage(await ApiClient.openAsOperator({ url, from, dir }), folder, pageUrl);
+    await announcePage(await ApiClient.openAsOperator({ url, from, dir }), folder, pageUrl);
     folder.saveNetwork({ ...network, settings: { ...network.settings, [pageUrlVariable]: pageUrl } });
-    const hosts = folder.admittedHosts(Date.now());
-    const pageHosts = hosts.filter(({ pageKey }) => pageKey !== null);
+    const pageHosts = folder.admittedHosts(Date.now()).filter(({ pageKey }) => pageKey !== null);
     const outcome = await changeHosts(pageHosts, { cluster: network.cluster, pageUrl }, sshUser);
-    const oldSenders = answer.tooOld
-      .filter(({ name }) => hosts.some((host) => host.name === name && host.isSender === true))
-      .map(({ name }) => printable(name));
     const lines = [
       `Messages now link to ${pageUrl}`,
       isServedDirectly(pageUrl)
         ? 'That address has no TLS, so use it only in a private network. To move a port that is open already, edit STARLING_GATEWAY_LISTEN.'
         : 'Point a reverse proxy or a tunnel at the gateway of a host with --page. A port that is open without TLS stays open: to close it, delete STARLING_GATEWAY_LISTEN from gateway.env, and restart the gateway.',
-      ...(oldSenders.length === 0
-        ? []
-        : [`These senders keep their links until you upgrade them: ${listOf(oldSenders)}.`]),
       ...describeUnchanged(outcome, 'invite such a host again with --page, so that its gateway accepts the address'),
     ];
-    printResult(json, { url: pageUrl, oldSenders, ...outcome }, `${lines.join('\n')}\n`);
-    return oldSenders.length + outcome.unchanged.length === 0 ? commandExitCodes.done : commandExitCodes.unhealthy;
+    // Scripts for release 0.9.0 may read `oldSenders`.
+    printResult(json, { url: pageUrl, oldSenders: [], ...outcome }, `${lines.join('\n')}\n`);
+    return outcome.unchanged.length === 0 ? commandExitCodes.done : commandExitCodes.unhealthy;
   },
 });

@@ -34,8 +34,7 @@ export const rules = defineCommand({
 /** The rules of the file come first. */
 export function formatRules(answer: RulesResponse, showsAll: boolean): string {
   const { name, isAlive, detail, error, omitted } = answer;
-  if (detail === 'none')
-    return `The rules of ${printable(name)} are unknown: it has not published them, or runs an older release.\n`;
+  if (detail === 'none') return `The rules of ${printable(name)} are unknown: it has not published them.\n`;
   const sorted = [...answer.rules].sort((a, b) => Number(a.isDefault) - Number(b.isDefault));
   const lines = [
     isAlive ? `Rules of ${name}` : `Rules of ${name}, as it last published them: it does not report now`,

@@ -1,5 +1,5 @@
 /** `starling seeds`: replaces the seeds of all nodes, and of later invitations. */
-import { listOf, printable } from '@starling/contract';
+import { listOf } from '@starling/contract';
 import { type SeedList, seedListCodec, seedListLimits, seedsEntryKey, seedsKind, signEntry } from '@starling/features';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
@@ -15,8 +15,7 @@ export const seedsCommand = defineCommand({
   name: 'seeds',
   group: 'Configuration',
   summary: 'replace the seeds of all nodes, and of later invitations',
-  details:
-    'No node needs a restart, and an absent node gets the seeds when it returns. The exit code is 3 if a running node is too old for that.',
+  details: 'No node needs a restart, and an absent node gets the seeds when it returns.',
   examples: ['seeds web-7,web-8'],
   arguments: {
     addresses: {
@@ -50,15 +49,11 @@ export const seedsCommand = defineCommand({
     const entry = signEntry(scope, draft, folder.signer(), { previous, nowMs: Date.now() });
     const answer = await api.ask('replaceSeeds', { entry: formatEntry(seedsKind, entry) });
     folder.saveNetwork({ ...network, seeds });
-    const oldNames = answer.tooOld.map(({ name }) => printable(name)).sort();
     const lines = [
       `The seeds are now ${listOf(seeds)}.`,
       'A host that loses its data directory has only the seeds of its node.env, so invite such a host again.',
-      ...(oldNames.length === 0
-        ? []
-        : [`These nodes keep their old seeds until you upgrade them: ${listOf(oldNames)}.`]),
     ];
     printResult(json, answer, `${lines.join('\n')}\n`);
-    return oldNames.length === 0 ? commandExitCodes.done : commandExitCodes.unhealthy;
+    return commandExitCodes.done;
   },
 });

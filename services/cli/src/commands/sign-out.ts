@@ -80,9 +80,7 @@ async function replaceRemoteToken(
   await updateRemotely(destination, JSON.stringify({ name, cluster: folder.network().cluster, replacesToken: true }));
   const token = await readRemoteToken(destination);
   if (token === oldToken)
-    throw new CommandError(
-      `${new HostFolder().tokenFile} has not changed. If the host runs release 0.5.0 or earlier, upgrade it.`,
-    );
+    throw new CommandError(`${new HostFolder().tokenFile} has not changed. Run "sign-out" as root on that host.`);
   updateSavedToken(folder, oldToken, token);
 }
 

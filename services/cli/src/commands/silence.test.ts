@@ -13,7 +13,7 @@ async function run(...args: string[]) {
   const url = await serveForTest(({ method, url: path }, response) => {
     requests.push(`${method} ${path}`);
     const asOf = { node, name: 'host-1', time: silence.since };
-    response.end(JSON.stringify({ asOf, silences: [silence], oldSenders: ['old-1'] }));
+    response.end(JSON.stringify({ asOf, silences: [silence], oldSenders: [] }));
   });
   let output = '';
   onTestFinished(() => void vi.restoreAllMocks());
@@ -22,11 +22,10 @@ async function run(...args: string[]) {
   return { code: await main(['silence', ...args, '--url', url]), requests, output };
 }
 
-it('adds a silence, and names the senders that are too old to obey it', async () => {
+it('adds a silence', async () => {
   const { code, requests, output } = await run('host-2', '--for', '2h', '--reason', 'R&D');
   expect([code, requests]).toEqual([0, ['POST /v1/silences?for=2h&reason=R%26D&node=host-2']]);
   expect(output).toMatch(/^Silenced host-2, rule missing until 16:00 UTC: new disk \(1 finding now\)\.\n/);
-  expect(output).toMatch(/Too old to obey silences.*old-1/);
 });
 
 it.each([

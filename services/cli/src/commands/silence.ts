@@ -1,6 +1,5 @@
 /** `starling silence`: mutes notifications for a time, and lists and cancels silences. */
-import { describePerson, listOf, printable, type SilencesResponse } from '@starling/contract';
-import { formatDuration, parseDuration } from '@starling/runtime';
+import { describePerson, printable, type SilencesResponse } from '@starling/contract';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
 import { queryFlags } from '../gateway-client.js';
@@ -54,9 +53,6 @@ export const silenceCommand = defineCommand({
     }).filter((field): field is [string, string] => field[1] !== undefined);
     const fields = Object.fromEntries(given);
     checkUsage(action, id, fields);
-    // Older nodes read only one spelling of a duration.
-    const durationMs = parseDuration(fields['for'] ?? '');
-    if (durationMs !== null) fields['for'] = formatDuration(durationMs);
     if (fields['start'] !== undefined) fields['start'] = readStart(fields['start'], Date.now());
     const api = await ApiClient.open({ url, dir, from });
     await findTeam(api, { namespace, selector });
@@ -64,12 +60,8 @@ export const silenceCommand = defineCommand({
     const answer = await api.ask(operations[action], fields, id);
     printResult(json, answer, formatSilences(action, answer));
     if (fields['start'] !== undefined && !answer.silences.some((silence) => beginsLater(silence, answer.asOf.time)))
-      process.stderr.write('The silence has begun already: its start has passed, or the node is older than 0.3.0.\n');
+      process.stderr.write('The silence has begun already, because its start has passed.\n');
     if (answer.doubt !== undefined) process.stderr.write(`${printable(answer.doubt)}\n`);
-    if (action !== 'cancel' && answer.oldSenders.length > 0)
-      process.stderr.write(
-        `Too old to obey ${teamLabel === undefined ? 'silences' : 'this silence'}, and still sending: ${printable(listOf(answer.oldSenders))}. Upgrade these senders.\n`,
-      );
     return commandExitCodes.done;
   },
 });

@@ -104,7 +104,7 @@ export const status = defineCommand({
   },
 });
 
-/** Asks the gateway what the other sides of a partition see, if nodes are absent. An older gateway cannot tell. */
+/** Asks the gateway what the other sides of a partition see, if nodes are absent. */
 async function fetchDisagreement(gateway: string, { counts }: NodesResponse): Promise<Disagreement | null> {
   if (isHostFolder(gateway) || counts.suspect + counts.failed === 0) return null;
   return fetchFrom<{ disagreement: Disagreement | null }>(
@@ -117,7 +117,7 @@ async function fetchDisagreement(gateway: string, { counts }: NodesResponse): Pr
   );
 }
 
-/** Returns the line that says what a green answer covers, or null if the node is too old to tell. */
+/** Returns the line that says what a green answer covers, or null if the node does not tell. */
 async function fetchScope(api: ApiClient): Promise<string | null> {
   const coverage = await api.ask('getCoverage').catch(() => null);
   if (coverage === null) return null;

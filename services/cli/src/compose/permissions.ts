@@ -24,7 +24,7 @@ export const composeOwners: Owners = { setup: 0, node: 64_740, page: 64_741, edi
 /** Where the services that run as root mount the volume of the web UI. */
 export const composePageFolder = '/page';
 
-/** The volumes of the policy editor. The compose.yaml of 0.5.0 lacks them, and has the socket in the volume of the web UI. */
+/** The volumes of the policy editor. */
 export const editorFolders = { key: '/editor-key', socket: '/editor-socket' } as const;
 export const editorSocketName = 'editor.sock';
 

@@ -161,7 +161,7 @@ it('sign-out gives each gateway a new token, keeps the commands working, and nam
   answerWith('web-1', `echo a-new-token-of-web-1 >${host.path}.token`);
   expect(await operator('sign-out')).toMatchObject({
     code: 3,
-    stdout: expect.stringMatching(/^All sessions on web-1 end.*\nThe sessions on web-2 remain.*upgrade it\.\n$/),
+    stdout: expect.stringMatching(/^All sessions on web-1 end.*\nThe sessions on web-2 remain.*on that host\.\n$/),
   });
   expect(readSavedGateway(folder)?.token).toBe('a-new-token-of-web-1');
 

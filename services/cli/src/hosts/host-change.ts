@@ -20,7 +20,7 @@ export interface HostChange {
   /** As in `STARLING_NOTIFY`. An empty text removes the receivers. */
   readonly notify?: string;
   readonly pageUrl?: string;
-  /** The host makes a new token for its gateway. Releases before 0.6.0 ignore this field. */
+  /** The host makes a new token for its gateway. */
   readonly replacesToken?: true;
 }
 

@@ -206,7 +206,7 @@ function invitedSettings(
     onNotice?.(
       `STARLING_SEEDS keeps your own value. To use the seeds of the invitation, ${seeds.join(',')}, delete that line.`,
     );
-  // Earlier releases wrote an IPv4 address on hosts that have only IPv6.
+  // A stored node.env may have an IPv4 address although the host has only IPv6.
   const lacksIpv4 = addresses.length > 0 && addresses.every((address) => address.includes(':'));
   const invited: Variables = {
     STARLING_CLUSTER: cluster,

@@ -45,7 +45,7 @@ export interface Invitation extends NetworkSettings {
   readonly roots: string;
   readonly node: InvitedLeaf;
   readonly page?: InvitedLeaf;
-  /** In place of `page`: a certificate that only a host with a gateway installs. Releases before 0.7.0 ignore it. */
+  /** In place of `page`: a certificate that only a host with a gateway installs. */
   readonly renewedPage?: InvitedLeaf;
   /** Present if `defaultPageUrl` leads to this host. */
   readonly servesDefaultPage?: true;
@@ -71,7 +71,7 @@ function labelsError(text: string): string | null {
   return descriptorError({ name: 'host', version: '0', labels: labels.value, metrics: [], slowMetrics: [] });
 }
 
-/** Returns what is wrong with the value of `--labels`, or null. An earlier invitation may have joined labels, and stays valid. */
+/** Returns what is wrong with the value of `--labels`, or null. A stored invitation may have joined labels, and stays valid. */
 export function typedLabelsError(text: string): string | null {
   const labels = readLabels(text);
   return labelsError(text) ?? (labels.ok ? describeJoinedLabels(labels.value) : null);

@@ -117,7 +117,7 @@ export async function replaceOnHosts(
     if (destination !== undefined && report !== null) reached.push({ ...host, destination, report });
     else result.invited.push({ name, file: await writeInvitation(folder, host) });
   }
-  result.running = [...new Set(reached.flatMap(({ report }) => report.peers ?? []))];
+  result.running = [...new Set(reached.flatMap(({ report }) => report.peers))];
   if (reached.length > 1) await access.waitForTrust();
   for (const host of reached)
     if ((await attempt(host.name, inviteAgain(folder, host, access))) !== null) result.replaced.push(host.name);
@@ -197,7 +197,7 @@ async function signPolicyOfHosts(folder: OperatorFolder, hosts: readonly Reached
 /** @throws CommandError */
 function parseReport(text: string): HostReport {
   const report = parseJson(text) as Partial<HostReport> | null | undefined;
-  const { operatorKeys, policy, peers = [] } = report ?? {};
+  const { operatorKeys, policy, peers } = report ?? {};
   const isPolicy = policy === null || isTextList([policy?.text, policy?.entry]);
   if (isPolicy && isTextList(peers) && isTextList(operatorKeys) && operatorKeys.every(isNodeId))
     return report as HostReport;

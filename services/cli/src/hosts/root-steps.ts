@@ -28,8 +28,8 @@ export type RootStep = { readonly name: string; readonly cluster: string } &
 export interface HostReport {
   readonly operatorKeys: readonly string[];
   readonly hasPage: boolean;
-  /** The names of the other running nodes. Releases up to 0.8.0 do not report them. */
-  readonly peers?: readonly string[];
+  /** The names of the other running nodes. */
+  readonly peers: readonly string[];
   /** The signed policy in force; null if there is none, if its key was removed, or if the node does not answer. */
   readonly policy: { readonly text: string; readonly entry: string } | null;
 }

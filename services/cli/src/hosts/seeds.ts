@@ -60,8 +60,7 @@ async function runningNamesWithoutSeed(folder: OperatorFolder): Promise<Readonly
 async function usesStandIns(api: ApiClient, folder: OperatorFolder, nodeName: string): Promise<boolean> {
   const { standInSeeds = [] } = folder.admittedHosts(Date.now()).find(({ name }) => name === nodeName) ?? {};
   if (standInSeeds.length === 0) return false;
-  // A node of release 0.4.0 lacks this route, and retires no seed.
-  const { entries } = await api.ask('getSeeds').catch(() => ({ entries: '' }));
+  const { entries } = await api.ask('getSeeds');
   const [entry] = verifiedEntries(seedsKind, entries, folder.network());
   const { seeds = [], retired = [] } = (entry && seedListCodec.decode(entry.value)) ?? {};
   return standInSeeds.some((seed) => !seeds.includes(seed) && !retired.includes(seed));

@@ -72,8 +72,6 @@ export async function joinRemotely(
 export async function updateRemotely(destination: string, change: string): Promise<void> {
   const result = await ssh(destination, joinCommand('--update'), change);
   if (result.status === commandExitCodes.done) return;
-  if (result.stderr.includes('--update'))
-    throw new CommandError(`${destination} runs release 0.4.0 or earlier. Upgrade it, or invite it again.`);
   throw failure(destination, result, 'has not taken the change');
 }
 
@@ -83,8 +81,6 @@ export async function sendRootStep(destination: string, step: string): Promise<s
   // Login scripts may print other lines.
   const report = /^report (.+)$/m.exec(result.stdout)?.[1];
   if (result.status === commandExitCodes.done && report !== undefined) return report;
-  if (result.stderr.includes('--root-step'))
-    throw new CommandError(`${destination} runs release 0.6.0 or earlier. Upgrade it first.`);
   throw failure(destination, result, 'has not taken the step');
 }
 

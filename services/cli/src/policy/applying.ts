@@ -1,17 +1,8 @@
 /** Signs a policy with the operator key, and waits until the nodes confirm it. */
-import {
-  helmStepForFile,
-  helmUpgrade,
-  listOf,
-  type PolicyResponse,
-  predatesMutes,
-  printable,
-  printableJson,
-} from '@starling/contract';
+import { helmStepForFile, helmUpgrade, type PolicyResponse, printable, printableJson } from '@starling/contract';
 import { signEntry } from '@starling/features';
 import {
   findDoubts,
-  findItemsAfterRelease,
   type Item,
   maxPackedPolicyBytes,
   packAdditions,
@@ -35,7 +26,7 @@ import { compareZoneRules } from './zone-rules.js';
 
 export const applyFlags = {
   'dry-run': { help: 'validate the policy and show the difference, but change nothing' },
-  force: { help: 'ask no question, remove what was added elsewhere, and apply also what nodes of 0.2.0 will skip' },
+  force: { help: 'ask no question, and remove what was added elsewhere' },
   ...gatewayFlags,
   ...operatorFlags,
   ...jsonFlag,
@@ -83,22 +74,9 @@ export async function applyPolicy(
   const network = { nodes, receivers: await receiverNames(api) };
   const doubts = [...findDoubts(policy, network).map(({ text }) => text), ...policy.hints];
   const difference = before.received === policy.version ? [] : describeDifference(before.text ?? '', policy.text);
-  const newItems = await findItemsAfterRelease(policy.text);
-  const oldNames = nodes.flatMap(({ name, state, version }) =>
-    state !== 'left' && version.startsWith('0.2.') ? name : [],
-  );
-  const hasSkippedItems = newItems.length > 0 && oldNames.length > 0;
-  const namesWithoutMutes = nodes.flatMap(({ name, state, version }) =>
-    state !== 'left' && predatesMutes(version) ? name : [],
-  );
-  if (policy.mutes.length > 0 && namesWithoutMutes.length > 0)
-    doubts.push(
-      `mutes need release 0.5.0, so ${listOf(namesWithoutMutes.sort())} may still send these messages${newItems.includes('the section mutes') ? ', and will report the section as an error. Name the section "x-mutes" until they are upgraded' : ''}`,
-    );
   printLines(json, [
     ...(before.received === policy.version ? ['The policy is unchanged.'] : difference),
     ...doubts.map((doubt) => `Doubtful: ${doubt}`),
-    ...(hasSkippedItems ? [`Release 0.2.0 on ${listOf(oldNames.sort())} will skip ${newItems.join('; ')}.`] : []),
     ...[keptNotice, removalWarning].filter((line) => typeof line === 'string'),
     ...(isDryRun ? ['The policy is valid. Nothing was changed, because of --dry-run.'] : []),
   ]);
@@ -109,8 +87,6 @@ export async function applyPolicy(
     return commandExitCodes.done;
   }
   if (before.source === 'file' || before.origin === 'helm') throw policyFileError(before);
-  if (hasSkippedItems && !force)
-    throw new CommandError('Upgrade these nodes first, or use --force. Nothing was changed.');
   if (typeof removalWarning === 'string' && !force) await confirm('Apply the file?', process.stdin, process.stderr);
   const answer = await awaitConfirmations(
     await signAndSend(planned, api, before, new OperatorFolder(dir)),
@@ -190,7 +166,7 @@ function printLines(isJson: boolean, lines: readonly string[]): void {
   for (const line of lines) linePrinter(isJson)(printable(line.replaceAll('\t', '  ')));
 }
 
-/** Returns undefined if the node is too old to list the receivers. */
+/** Returns undefined if the node cannot list the receivers, as a node with telemetry only cannot. */
 async function receiverNames(api: ApiClient): Promise<string[] | undefined> {
   const answer = await api.ask('listReceivers').catch(() => undefined);
   return answer?.receivers.filter(({ senders }) => senders.length > 0).map(({ name }) => name);

@@ -23,7 +23,7 @@ const requestOf = (edit: object, fields: Partial<EditorRequest> = {}): EditorReq
   source: 'none',
   entry: null,
   received: null,
-  versions: ['0.5.0'],
+  versions: ['0.10.0'],
   ...fields,
 });
 
@@ -94,18 +94,17 @@ it.each<[object, Partial<EditorRequest>, RegExp]>([
   [{ action: 'mute', mute: { name: 'all', rule: [] } }, {}, /it needs a "rule"/],
   [{ action: 'unmute', name: 'busy' }, {}, /has no mute busy/],
   [{ action: 'mute', mute }, { received: 'unsigned' }, /No key of this folder has signed the policy in force/],
-  [{ action: 'mute', mute }, { versions: ['0.2.0'] }, /Upgrade them first/],
 ])('the editor does not sign %j with %j', async (edit, fields, reason) => {
   await expect(signingEditor(folder)(requestOf(edit, fields))).rejects.toThrow(reason);
 });
 
 it.each([
-  ['# ours\nchecks:\n  shop: http://shop # kept\n', '0.5.0', '\nmutes:\n'],
-  ['{\r\n  "checks": { "shop": "http://shop" } // kept\r\n}\r\n', '0.4.0', '"x-mutes": {'],
-])('a mute is added to and removed from the file %j, which keeps its comments', async (text, version, section) => {
+  ['# ours\nchecks:\n  shop: http://shop # kept\n', '\nmutes:\n'],
+  ['{\r\n  "checks": { "shop": "http://shop" } // kept\r\n}\r\n', '"mutes": {'],
+])('a mute is added to and removed from the file %j, which keeps its comments', async (text, section) => {
   const path = folder.file('policy');
   writeFileSync(path, text);
-  await fileEditor(path)(requestOf({ action: 'mute', mute }, { versions: [version] }));
+  await fileEditor(path)(requestOf({ action: 'mute', mute }));
   expect(readFileSync(path, 'utf8')).toContain(section);
   expect(await readPolicy(readFileSync(path, 'utf8'))).toMatchObject({ value: { mutes: [mute], errors: [] } });
   await expect(fileEditor(path)(requestOf({ action: 'mute', mute }))).rejects.toThrow('busy covers this already');

@@ -9,7 +9,6 @@ import {
   type EditorRequest,
   type EditorResponse,
   muteSchema,
-  muteSectionFor,
   type PolicyEdit,
   printable,
   type RuleFields,
@@ -40,8 +39,8 @@ const timeoutMs = 10_000;
 const isMute = compileValidator(muteSchema);
 const hasValidFields = compileValidator(ruleFieldsSchema);
 
-export function applyEdit(policy: Policy, edit: PolicyEdit, versions: readonly string[]): Promise<Result<Policy>> {
-  if (edit.action === 'mute') return addMute(policy, edit.mute, muteSectionFor(versions));
+export function applyEdit(policy: Policy, edit: PolicyEdit): Promise<Result<Policy>> {
+  if (edit.action === 'mute') return addMute(policy, edit.mute, 'mutes');
   if (edit.action === 'unmute') return removeMute(policy, edit.name);
   if (edit.action === 'set-rule') return setRule(policy, edit.name, edit.fields);
   if (edit.action === 'remove-rule') return removeRule(policy, edit.name);
@@ -54,8 +53,6 @@ export function signingEditor(folder: OperatorFolder): Editor {
   return async (request) => {
     if (request.source === 'file')
       throw new CommandError('This node takes its policy from the file in STARLING_POLICY. Change that file.');
-    if (request.versions.some((version) => version.startsWith('0.2.')))
-      throw new CommandError('Nodes of release 0.2.0 would report this change as an error. Upgrade them first.');
     const before = await signedPolicy(request, folder);
     const policy = await edited(before, request);
     const additions = additionsOfEdit(request.entry, folder, before, policy);
@@ -75,8 +72,8 @@ export function fileEditor(path: string): Editor {
   };
 }
 
-async function edited(policy: Policy, { edit, versions }: EditorRequest): Promise<Policy> {
-  const result = await applyEdit(policy, readEdit(edit), versions);
+async function edited(policy: Policy, { edit }: EditorRequest): Promise<Policy> {
+  const result = await applyEdit(policy, readEdit(edit));
   if (!result.ok) throw new CommandError(`Nothing was changed: ${printable(result.reason)}.`);
   return result.value;
 }

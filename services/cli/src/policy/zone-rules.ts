@@ -3,7 +3,7 @@ import { listOf } from '@starling/contract';
 import { type Policy, type PolicyStatus, zoneRulesDigestOf } from '@starling/features/policy';
 import type { ApiClient } from '../api-client.js';
 
-/** Call it once the nodes have confirmed the policy. A sender of an earlier release, or an absent one, is not compared. */
+/** Call it once the nodes have confirmed the policy. An absent sender is not compared. */
 export async function compareZoneRules(policy: Policy, api: ApiClient): Promise<string[]> {
   if (policy.windows.length === 0) return [];
   const answer = await api.ask('listReceivers').catch(() => null);
