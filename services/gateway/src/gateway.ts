@@ -28,7 +28,7 @@ import { personReader, type ProxySettings } from './people.js';
 import { placeOf } from './place.js';
 import { addPolicyEdits } from './policy-edits.js';
 import { addProxy, querystring } from './proxy.js';
-import { type Relay, relayPair, type RelayPair } from './relay.js';
+import { Relay } from './relay.js';
 import { followRevocations } from './revocations.js';
 import { type GatewaySettings, isExposed } from './settings.js';
 import type { TargetSettings } from './target-list.js';
@@ -79,24 +79,13 @@ const { version } = JSON.parse(readFileSync(new URL('../package.json', import.me
   readonly version: string;
 };
 
-/** The paths of commit 4f608e4, on which the deprecated `?from=` stands for `?target=`. */
-const pathsWithFrom: ReadonlySet<string> = new Set([
-  paths.self,
-  paths.nodes,
-  paths.node(':id'),
-  paths.record(':id'),
-  paths.peers,
-  paths.stream,
-  paths.gateway,
-]);
-
 /** Rejects if it cannot listen on the address, or if the page does not exist. */
 export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   const { settings, log, lookup } = options;
   let { certificates } = options;
   const targets = new Targets({ configured: settings.targets, cluster: settings.cluster, certificates, lookup });
   /** For the pages that selected a target. */
-  const relays = new Map<Target, RelayPair>();
+  const relays = new Map<Target, Relay>();
   /** Oldest first. */
   const pages = new Set<PageStream>();
   const metrics = createGatewayMetrics({
@@ -114,10 +103,8 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     ...{ targets, random, log },
     isWatched: () => pages.size > 0,
     onChanged: () => {
-      for (const relay of defaultRelays) {
-        for (const page of relay.pages) page.send({ type: 'fallback', fallback: failover.fallback });
-        relay.show(failover.shown);
-      }
+      for (const page of defaultRelay.pages) page.send({ type: 'fallback', fallback: failover.fallback });
+      defaultRelay.show(failover.shown);
     },
   });
   const comparison = new Comparison({
@@ -130,7 +117,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   });
   const countLoss = ({ name }: Target) => metrics.upstreamLosses.inc({ target: name });
   /** For the pages that selected none. */
-  const defaultRelays = relayPair({
+  const defaultRelay = new Relay({
     ...{ target: targets.designated, random },
     onLost: (target) => {
       countLoss(target);
@@ -144,11 +131,10 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   };
   const relayOf = (request: FastifyRequest): Relay => {
     const target = selectedBy(request);
-    const pair =
-      target === null ? defaultRelays : (relays.get(target) ?? relayPair({ target, random, onLost: countLoss }));
-    if (target !== null) relays.set(target, pair);
-    const [full, plain] = pair;
-    return (request.query as { readonly deprecated?: string }).deprecated === 'false' ? plain : full;
+    if (target === null) return defaultRelay;
+    const relay = relays.get(target) ?? new Relay({ target, random, onLost: countLoss });
+    relays.set(target, relay);
+    return relay;
   };
   let evicted: PageStream | undefined;
   const evictOne = () => {
@@ -170,12 +156,6 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   const { app, connections } = httpApp;
   await app.register(fastifyCompress, { encodings: ['br', 'gzip'] });
   addBrowserChecks(app, settings.allowedHosts, () => certificates.keyPem);
-  app.addHook('onRequest', (request, _reply, done) => {
-    const { from, ...query } = request.query as { readonly from?: unknown };
-    if (from !== undefined && pathsWithFrom.has(request.routeOptions.url ?? ''))
-      request.query = { target: from, ...query };
-    done();
-  });
   app.addHook('onResponse', (_request, reply, done) => {
     metrics.requests.inc({ status: String(reply.statusCode) });
     done();
@@ -210,7 +190,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
       page.onClose(() => pages.delete(page));
       if (pages.size > gatewayLimits.maxStreams) evictOne();
       const { fallback } = failover;
-      if (defaultRelays.includes(relay) && fallback !== null) page.send({ type: 'fallback', fallback });
+      if (relay === defaultRelay && fallback !== null) page.send({ type: 'fallback', fallback });
       const { disagreement } = comparison;
       if (disagreement !== null) page.send({ type: 'disagreement', disagreement });
       relay.add(page);
@@ -223,7 +203,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     stopRevocations();
     failover.stop();
     comparison.stop();
-    for (const relay of [defaultRelays, ...relays.values()].flat())
+    for (const relay of [defaultRelay, ...relays.values()])
       relay.close(webSocketCloseCodes.goingAway, 'the gateway is stopping');
     // Pages get time to answer the close. `app.close` ends other connections at once, except the connections of refused
     // upgrades.
@@ -241,7 +221,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     renew(renewed) {
       certificates = renewed;
       targets.renew(renewed);
-      for (const relay of [defaultRelays, ...relays.values()].flat()) relay.reconnect();
+      for (const relay of [defaultRelay, ...relays.values()]) relay.reconnect();
       const notAfter = new Date(renewed.notAfterMs).toISOString();
       log.info({ notAfter, roots: renewed.roots.certificates.length }, 'Certificates renewed');
     },
@@ -254,8 +234,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
       failover.onTargetsChanged();
       for (const page of pages) page.send({ type: 'targets', targets: targets.names() });
       for (const target of removed) {
-        for (const relay of relays.get(target) ?? [])
-          relay.close(webSocketCloseCodes.goingAway, 'this node is no longer available');
+        relays.get(target)?.close(webSocketCloseCodes.goingAway, 'this node is no longer available');
         relays.delete(target);
         target.close();
         metrics.upstreamLosses.remove({ target: target.name });

@@ -82,13 +82,10 @@ export async function send(
   reply: FastifyReply,
   headers: Readonly<Record<string, string>> = {},
 ): Promise<FastifyReply> {
-  const isPlain = (reply.request.query as { readonly deprecated?: string }).deprecated === 'false';
   const timeoutMs = method === 'POST' ? gatewayLimits.actionTimeoutMs : undefined;
-  const answer: IncomingMessage = await target
-    .request(path, method, timeoutMs, isPlain, headers)
-    .catch((error: Error) => {
-      throw new ProblemError('node-unreachable', `${target.name}: ${connectionErrorReason(error)}`);
-    });
+  const answer: IncomingMessage = await target.request(path, method, timeoutMs, headers).catch((error: Error) => {
+    throw new ProblemError('node-unreachable', `${target.name}: ${connectionErrorReason(error)}`);
+  });
   const status = answer.statusCode ?? 0;
   if (status === 431) {
     answer.destroy();

@@ -7,8 +7,6 @@ import { type Target, certificateRefusedReason, connectionErrorReason } from './
 
 export interface RelayOptions {
   readonly target: Target;
-  /** Asks the node to omit the deprecated fields. */
-  readonly isPlain?: boolean;
   /** Uniform in [0, 1). */
   readonly random: () => number;
   /** Called when a stream from the node ends, unless this gateway ended it. */
@@ -115,7 +113,7 @@ export class Relay {
     const pages = new Set(this.#waiting);
     this.#waiting.clear();
     const [position = null, ...others] = new Set([...pages].map((page) => page.position));
-    const socket = this.#target.openStream(others.length === 0 ? position : null, this.#options.isPlain);
+    const socket = this.#target.openStream(others.length === 0 ? position : null);
     const feed: Feed = { socket, pages, position: null, activityMs: performance.now() };
     this.#feeds.push(feed);
     let reason: string | null = null;
@@ -212,16 +210,6 @@ export class Relay {
     first.pages.clear();
     this.#end(first);
   }
-}
-
-/**
- * One relay serves the pages that get the deprecated fields, and the other serves the pages that decline them. A relay
- * without pages opens no stream.
- */
-export type RelayPair = readonly [full: Relay, plain: Relay];
-
-export function relayPair(options: RelayOptions): RelayPair {
-  return [new Relay(options), new Relay({ ...options, isPlain: true })];
 }
 
 function describeRefusal(status: number | undefined): string {

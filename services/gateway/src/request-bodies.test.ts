@@ -10,7 +10,7 @@ async function post(path: string, body: string, type = 'application/json') {
   return { status: response.status, ...((await response.json()) as object) };
 }
 
-it('the fields of a JSON body reach the node as query parameters, which every release reads', async () => {
+it('the fields of a JSON body reach the node as query parameters', async () => {
   expect(await post(`${paths.silences}?for=1h`, '{"for":"1h","reason":"Größe & mehr"}')).toMatchObject({
     path: `${paths.silences}?for=1h&reason=Gr%C3%B6%C3%9Fe+%26+mehr`,
   });

@@ -21,7 +21,7 @@ import type { TargetSettings } from './target-list.js';
 
 const isSelfResponse = compileValidator(schemas.selfResponse);
 
-/** Asks a node to omit the deprecated fields. Nodes of commit abbc974 would reject `?deprecated=false`. */
+/** Without this header, a node of 0.9.0 adds its deprecated fields. */
 const plainHeaders = { prefer: 'return=minimal' } as const;
 
 /** For what the gateway asks of its own accord. Without this header, each asked node would request live samples. */
@@ -84,7 +84,7 @@ export class Target {
     const abandoned = new AbortController();
     const { busyTimeoutMs } = gatewayLimits;
     // `request` updates the status.
-    const answered = this.request(paths.self, 'GET', busyTimeoutMs, false, healthCheckHeaders, abandoned.signal).then(
+    const answered = this.request(paths.self, 'GET', busyTimeoutMs, healthCheckHeaders, abandoned.signal).then(
       (answer) => {
         this.isCatchingUp = answer.headers[catchingUpHeader] !== undefined;
         answer.resume();
@@ -100,7 +100,7 @@ export class Target {
   /** Asks for the gateway's own use, and parses the answer; null if there is none, or if it is unusable. */
   async read(path: string, timeoutMs?: number): Promise<unknown> {
     try {
-      const answer = await this.request(path, 'GET', timeoutMs, true, healthCheckHeaders);
+      const answer = await this.request(path, 'GET', timeoutMs, healthCheckHeaders);
       const chunks: Buffer[] = [];
       let bytes = 0;
       for await (const chunk of answer as AsyncIterable<Buffer>) {
@@ -125,7 +125,6 @@ export class Target {
     pathAndQuery: string,
     method: 'GET' | 'POST' = 'GET',
     timeoutMs: number = gatewayLimits.answerTimeoutMs,
-    isPlain: boolean = false,
     headers: Headers = {},
     signal?: AbortSignal,
   ): Promise<IncomingMessage> {
@@ -133,11 +132,11 @@ export class Target {
       const request = https.request(new URL(pathAndQuery, this.url), {
         method,
         agent: this.#requestAgent,
-        // Without a user agent, a node takes this for the gateway of commit abbc974.
+        // Without a user agent, a node of 0.9.0 answers in its deprecated format.
         headers: {
           accept: 'application/json',
           'user-agent': 'starling-gateway',
-          ...(isPlain && plainHeaders),
+          ...plainHeaders,
           ...headers,
         },
       });
@@ -165,7 +164,7 @@ export class Target {
         // connection or may have restarted. A POST request must not be sent twice.
         const wasStaleConnection = request.reusedSocket && !hasResponse && isConnectionReset(error);
         if (wasStaleConnection && method === 'GET' && !this.#isClosed)
-          return resolve(this.request(pathAndQuery, method, timeoutMs, isPlain, headers, signal));
+          return resolve(this.request(pathAndQuery, method, timeoutMs, headers, signal));
         this.markUnreachable(connectionErrorReason(error));
         reject(error);
       });
@@ -174,13 +173,13 @@ export class Target {
   }
 
   /** Opens a stream. The caller handles its events, including `error`. */
-  openStream(resume: string | null, isPlain: boolean = false): WebSocket {
+  openStream(resume: string | null): WebSocket {
     const url = new URL(paths.stream, this.url);
     url.protocol = 'wss:';
     if (resume !== null) url.searchParams.set('resume', resume);
     const stream = new WebSocket(url, {
       agent: this.#streamAgent,
-      headers: isPlain ? plainHeaders : {},
+      headers: plainHeaders,
       handshakeTimeout: gatewayLimits.streamOpenTimeoutMs,
       maxPayload: gatewayLimits.maxUpstreamMessageBytes,
       perMessageDeflate: false,
