@@ -24,9 +24,9 @@ export const alertmanager: Receiver = {
     url.pathname = url.pathname.replace(/(\/api\/v2(\/alerts)?)?\/?$/, alertsPath);
   },
   addressError: ({ searchParams }) =>
-    ['cause', 'shared'].includes(searchParams.get('names') ?? 'shared') ? null : 'names= takes "cause" or "shared"',
+    ['cause', 'shared'].includes(searchParams.get('names') ?? 'cause') ? null : 'names= takes "cause" or "shared"',
   request: ({ items }, context, url) =>
-    jsonRequest(items.map((item) => alertOf(item, context, url?.searchParams.get('names') === 'cause'))),
+    jsonRequest(items.map((item) => alertOf(item, context, url?.searchParams.get('names') === 'shared'))),
 };
 
 /**
@@ -39,7 +39,7 @@ export function labelsOf(
   { cluster, hasOldSenders, groupsIncidents }: Pick<MessageContext, 'cluster' | 'hasOldSenders' | 'groupsIncidents'>,
 ): Record<string, string> {
   const { cause, id: problem, severity, node, name, subject, kubernetesCluster = '' } = finding;
-  const labels = { alertname: 'StarlingFinding', cluster, cause, problem, severity, node, name };
+  const labels = { alertname: alertNameOf(cause), cluster, cause, problem, severity, node, name };
   const added = hasOldSenders
     ? {}
     : { id: node, subject: subject.type, zone: zone ?? '', k8s_cluster_name: kubernetesCluster };
@@ -49,7 +49,7 @@ export function labelsOf(
   return Object.fromEntries(Object.entries({ ...labels, ...added, ...grouping }).filter(([, value]) => value !== ''));
 }
 
-function alertOf(item: MessageItem, context: MessageContext, isNamedByCause: boolean): object {
+function alertOf(item: MessageItem, context: MessageContext, hasSharedName: boolean): object {
   const { finding, status, note } = item;
   const { now, clockErrorMs = 0 } = context;
   // Alertmanager takes an alert that ends in its past for resolved. Its clock may agree with this machine or with the
@@ -63,7 +63,7 @@ function alertOf(item: MessageItem, context: MessageContext, isNamedByCause: boo
   return {
     labels: {
       ...(item.labels ?? labelsOf(item, context)),
-      ...(isNamedByCause && { alertname: alertNameOf(finding.cause) }),
+      ...(hasSharedName && { alertname: 'StarlingFinding' }),
     },
     annotations: {
       summary: describeFinding(finding),

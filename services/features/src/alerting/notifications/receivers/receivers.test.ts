@@ -189,17 +189,17 @@ it('ntfy has a high priority only while something is critical', () => {
   });
 });
 
-it('Alertmanager keeps the labels of the first release, gets no empty one, and ends a test by itself', () => {
+it('Alertmanager gets the labels of a finding, gets no empty label, and ends a test by itself', () => {
   const alertOf = (one: MessageItem) =>
     (JSON.parse(alertmanager.request({ items: [one] }, context).body) as object[])[0];
-  const labels = { alertname: 'StarlingFinding', cluster: 'lab', severity: 'critical' };
+  const labels = { alertname: 'StarlingFileSystemFull', cluster: 'lab', severity: 'critical' };
   expect(alertOf(item('full', { zone: 'b' }))).toHaveProperty('labels', {
     ...{ ...labels, cause: 'filesystem-full', problem: 'filesystem-full:/data', node, name: 'node-4' },
     ...{ id: node, subject: 'node', zone: 'b' },
   });
   const finding = findingOf('', 'loss:a', { subject: { type: 'zone', nodes: [], name: 'zone a' } });
   expect(alertOf({ finding, status: 'begun' })).toHaveProperty('labels', {
-    ...{ ...labels, cause: 'loss', problem: 'loss:a', name: 'zone a', subject: 'zone' },
+    ...{ ...labels, alertname: 'StarlingLoss', cause: 'loss', problem: 'loss:a', name: 'zone a', subject: 'zone' },
   });
   expect(alertOf(item('test', { note: 'test' }))).toHaveProperty('endsAt', '2026-12-18T15:01:00.000Z');
 });
@@ -301,7 +301,8 @@ describe('PagerDuty', () => {
 });
 
 it.each([
-  ['', 'raid-degraded:md0', 'StarlingFinding'],
+  ['', 'raid-degraded:md0', 'StarlingRaidDegraded'],
+  ['?names=shared', 'raid-degraded:md0', 'StarlingFinding'],
   ['?names=cause', 'raid-degraded:md0', 'StarlingRaidDegraded'],
   ['?names=cause', 'missing', 'StarlingMachineMissing'],
 ])('Alertmanager at an address with "%s" gets %s as %s', (query, id, alertname) => {
