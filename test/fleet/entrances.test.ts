@@ -192,8 +192,8 @@ describe('on hosts', () => {
     ),
   ];
 
-  it('a new installation tells failing visits, requests only port 80 of its own machine, and remembers across a restart', async () => {
-    const fleet = await startSite({ STARLING_ENTRANCES: 'auto' });
+  it('a host tells failing visits, requests only port 80 of its own machine, and remembers across a restart', async () => {
+    const fleet = await startSite(notifying);
     expect(requestedBy(fleet)).toEqual(['web-1 http://10.78.0.1:80', 'db-1 tcp://10.78.0.1:80']);
     fleet.machine('db-1').service('shop').failureShare = 1;
     fleet.machine('web-1').node.restart();
@@ -273,12 +273,37 @@ describe('on hosts', () => {
     expect(new Set(fleet.probes.map(({ request }) => request.target.path))).toEqual(new Set(['/', '/mediawiki/']));
   });
 
-  it('an upgraded node only shows failing visits', async () => {
-    const fleet = await startSite({ STARLING_ENTRANCES: 'off' });
+  it('a host that has once run without probes tells of a failing site by default', async () => {
+    const fleet = await startSite({ STARLING_PROBES: 'false' });
     const { node } = fleet.machine('web-1');
-    Object.assign(node.settings, { STARLING_ENTRANCES: 'auto' });
+    delete node.settings['STARLING_PROBES'];
+    delete node.settings['STARLING_ENTRANCES'];
     node.restart();
-    await fleet.run('100s');
+    await expectTexts(fleet, '150s');
+    fleet.machine('db-1').service('shop').failureShare = 1;
+    await expectTexts(fleet, '3m', /^Critical: the site web-1:80 is down: HTTP status 503/);
+  });
+
+  it('a host that an earlier release took for an upgrade tells of a failing site, also after a rollback', async () => {
+    const fleet = await startSite(notifying);
+    const { node } = fleet.machine('web-1');
+    const storedText = (): string => node.storedFiles.get('entrances.json') ?? '';
+    node.stop();
+    await fleet.run('5s');
+    node.storedFiles.set(
+      'entrances.json',
+      storedText().replace('"isNewInstallation":true', '"isNewInstallation":false'),
+    );
+    expect(storedText()).toContain('"isNewInstallation":false');
+    delete node.settings['STARLING_ENTRANCES'];
+    fleet.machine('db-1').service('shop').failureShare = 1;
+    node.start();
+    await expectTexts(fleet, '4m', /^Critical: the site web-1:80 is down: HTTP status 503/);
+    expect(storedText()).toContain('"isNewInstallation":true');
+  });
+
+  it('STARLING_ENTRANCES=show only shows failing visits', async () => {
+    const fleet = await startSite({ STARLING_ENTRANCES: 'show' });
     fleet.machine('db-1').service('shop').failureShare = 1;
     await expectTexts(fleet, '3m');
     expect(fleet.sentences()).toEqual(['web-1: the site web-1:80 is down: HTTP status 503']);

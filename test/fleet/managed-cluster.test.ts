@@ -135,8 +135,7 @@ if (runsEverything)
   });
 
 it('a node that joins after the sender of a message was deleted does not repeat that message', async () => {
-  const settings = { STARLING_ANNOUNCE_SILENCES: 'true' };
-  const cluster = await MadeUpCluster.start({ settings, warmUp: '40s' });
+  const cluster = await MadeUpCluster.start({ warmUp: '40s' });
   const { fleet } = cluster;
   await fleet.api('addSilence', { query: { rule: 'memory-used', for: '1h' } });
   await new Story(fleet).expectMessages([/^Warning: the rule memory-used is silenced/]);

@@ -83,7 +83,6 @@ it('a silence for a check mutes its outage and is itself no news, but a new mute
   const fleet = await Fleet.start({
     machines: hosts(3, (number) => (number === 3 ? { services: [nginx] } : {})),
     policy: { checks: { shop: { url: 'http://host-3/' } } },
-    settings: { STARLING_ANNOUNCE_SILENCES: 'true' },
     warmUp: '1m',
   });
   const answer = await fleet.api('addSilence', { query: { rule: 'check:shop', for: '3m' } });

@@ -108,9 +108,7 @@ export const podSettings = {
   STARLING_DAEMON_SET: 'starling/starling',
   STARLING_KUBERNETES_DOMAIN: 'cluster.local',
   STARLING_KUBERNETES_HOST_IP: '192.0.2.1',
-  STARLING_KUBERNETES_PARTIAL_FAULTS: 'notify',
   STARLING_WORKLOADS: 'notify',
-  STARLING_APPLICATIONS: 'notify',
   STARLING_CONTAINERS: 'show',
 } as const;
 

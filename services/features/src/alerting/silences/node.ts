@@ -42,9 +42,9 @@ import { checkRuleName } from './rule-names.js';
 const settings = {
   announcesSilences: setting(
     'ANNOUNCE_SILENCES',
-    'false',
+    'true',
     readBoolean,
-    'Sends one message when silences begin to cover all machines or namespaces, and when the policy gets a new mute. `starling init`, Compose and the chart turn it on for a new installation.',
+    'Sends one message when silences begin to cover all machines or namespaces, and when the policy gets a new mute.',
   ),
 } as const;
 

@@ -54,7 +54,7 @@ const settings = {
   ),
   kubernetesPartialFaults: setting(
     'KUBERNETES_PARTIAL_FAULTS',
-    'show',
+    'notify',
     readOneOf('show', 'notify'),
     'With `KUBERNETES_DOMAIN`: whether slow or lossy parts of the cluster, upstream DNS, kube-proxy and the control plane cause notifications.',
   ),

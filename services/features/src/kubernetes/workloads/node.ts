@@ -39,7 +39,7 @@ const settings = {
   ...workloadSettings,
   applications: setting(
     'APPLICATIONS',
-    'show',
+    'notify',
     readOneOf('show', 'notify'),
     'With `WORKLOADS=notify`: whether callers that cannot reach a Service, and failing CronJobs, cause notifications.',
   ),

@@ -16,6 +16,7 @@
  *
  * Unchanged results are sent along with the node's regular measurements, so passing checks cause no extra messages.
  */
+import type { Result } from '@starling/gossip/format';
 import { readOneOf, readPath, setting, type ValidSettingValues } from '@starling/runtime';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import type { ProbeResult, Probes } from '../../platform/probes/probes.js';
@@ -68,13 +69,19 @@ import { quorumOf } from './slot-merge.js';
 import { trialHandler, trialSettings } from './trial.js';
 import { derived } from '../../records/derived.js';
 
+function readEntranceMode(text: string): Result<'notify' | 'show' | 'off'> {
+  if (text !== 'auto') return readOneOf('notify', 'show', 'off')(text);
+  const reason = '"auto" was removed. Leave the setting out; see "Required actions" of 0.10.0 in CHANGELOG.md';
+  return { ok: false, reason };
+}
+
 /** The feature that counts the real requests of sites obeys this setting too. */
 export const entranceSettings = {
   entrances: setting(
     'ENTRANCES',
-    'auto',
-    readOneOf('auto', 'notify', 'show', 'off'),
-    'Requests the web servers of this machine or the Ingresses of its cluster once a minute (docs/detect/entrances.md); every member can read their names. `show` sends no notification about them. `auto`: `notify` on a new node, and `show` on an upgraded one.',
+    'notify',
+    readEntranceMode,
+    'Requests the web servers of this machine or the Ingresses of its cluster once a minute (docs/detect/entrances.md); every member can read their names. `show` sends no notification about them.',
   ),
 } as const;
 
@@ -147,15 +154,15 @@ export const checksFeature: Provider<typeof settings, OwnNeeds, Offers> = {
     const probe: Probes['probe'] = (request) => context.probes.probe({ ...request, authorities });
     let successesOf: SuccessesOf | undefined;
     const entrances =
-      source === null || saved === undefined || mode === 'off'
+      source === null || saved === undefined
         ? undefined
         : new OwnEntrances({
             ...context,
             source,
-            mode,
+            isNotifying: mode === 'notify',
             saved,
             successesOf: (site) => successesOf?.(site),
-            memory: source.scope === hostScope && pasts ? new HostMemory(pasts, saved.loaded?.list) : undefined,
+            memory: source.scope === hostScope && pasts ? new HostMemory(pasts, saved.loaded) : undefined,
             probe,
           });
     const confirmer =

@@ -63,7 +63,7 @@ export class HostMemory {
   #hasEntrances = false;
 
   /** @param list what the node had published when it last stopped */
-  constructor(state: State<SavedPasts>, list: EntranceList | undefined) {
+  constructor(state: State<SavedPasts>, list: EntranceList | null) {
     const { entrances = [], notes } = list ?? {};
     // A list without this file is from release 0.6.0 or earlier. An outage that is open stays an outage.
     const { isFirstLookDue, fromLoopback, unlisted } = state.loaded ?? {

@@ -4,7 +4,6 @@ import type { EntranceList } from '../../records/entrances/record.js';
 import type { ProbeRequest } from '../../platform/probes/probes.js';
 import { ingress, service, sitesOf } from './cluster.fixture.js';
 import { OwnEntrances, type OwnEntrancesOptions } from './own-entrances.js';
-import type { SavedEntrances } from './saved-entrances.js';
 import { contextOf, type ContextParts, unused } from '../../core/context.fixture.js';
 import type { EntranceSource } from '../../records/entrances/declaration.js';
 
@@ -14,9 +13,9 @@ function startEntrances(
   options: Partial<OwnEntrancesOptions>,
 ): OwnEntrances {
   return new OwnEntrances({
-    ...contextOf({ self: { id: 'a1', isFirstRun: true }, ...parts }),
+    ...contextOf({ self: { id: 'a1' }, ...parts }),
     source: { scope: 'k', sites: unused, refresh: async () => undefined, stop: unused, ...source },
-    mode: 'auto',
+    isNotifying: true,
     saved: { loaded: null, track: () => undefined, save: async () => undefined },
     policy: () => null,
     successesOf: () => undefined,
@@ -26,25 +25,9 @@ function startEntrances(
 }
 
 const network = {
-  record: <Value>({ name }: { name: string }) => (name === 'restarts' ? [] : undefined) as Value,
+  record: () => undefined,
   statuses: () => [{ id: 'a1', state: 'alive', labels: {} } as NodeStatus],
 };
-
-it.each([
-  ['a new node saves that it is new', true, [true]],
-  ['a node that has run before saves nothing', false, []],
-])('before its first measurement, %s', (_title, isFirstRun, expected) => {
-  const written: boolean[] = [];
-  let current: () => SavedEntrances;
-  const saved = {
-    loaded: null,
-    track: (given: typeof current) => (current = given),
-    save: async () => void written.push(current().isNewInstallation),
-  };
-
-  expect(startEntrances({ self: { isFirstRun } }, { scope: '' }, { saved }).checks).toEqual([]);
-  expect(written).toEqual(expected);
-});
 
 it.each([
   ['a healthy site does not page', 200, { usual: 'none', state: 'well' }],

@@ -20,7 +20,6 @@ import {
   isFailing,
 } from '../../records/entrances/record.js';
 import { noResult, type ProbeRequest, type ProbeResult } from '../../platform/probes/probes.js';
-import { restartsKind } from '../../records/restarts-record.js';
 import type { State } from '../../core/state.js';
 import type { Assignment } from '../checks/assignment.js';
 import { DeadEnds, type SuccessesOf } from './dead-ends.js';
@@ -52,7 +51,6 @@ import {
 } from './own-entrance.js';
 import { barredPauseMs, isKeptOut } from './refusals.js';
 import { replacementTest } from './replacement.js';
-import type { SavedEntrances } from './saved-entrances.js';
 import { SecondSigns } from './second-signs.js';
 import { SiteLosses } from './site-losses.js';
 import { droppedNames, failsWithOthers, turnsOf, variantsOf, withoutSharedCertificate } from './variants.js';
@@ -60,8 +58,8 @@ import { droppedNames, failsWithOthers, turnsOf, variantsOf, withoutSharedCertif
 export interface OwnEntrancesOptions extends Needs<'self' | 'network' | 'policy' | 'publish' | 'clock' | 'scheduler'> {
   readonly source: EntranceSource;
   readonly successesOf: SuccessesOf;
-  readonly mode: 'auto' | 'notify' | 'show';
-  readonly saved: State<SavedEntrances>;
+  readonly isNotifying: boolean;
+  readonly saved: State<EntranceList>;
   /** Only a host has this memory. */
   readonly memory?: HostMemory | undefined;
   readonly probe: (request: ProbeRequest) => Promise<ProbeResult>;
@@ -105,29 +103,26 @@ export class OwnEntrances {
   /** The list that this node has stated, with the most important entrances first. */
   #list: EntranceList;
   #listedNames: ReadonlySet<string> = new Set();
-  #isNewInstallation: boolean | undefined;
   #publication: Task | undefined;
   #publishedAtMs = Number.NEGATIVE_INFINITY;
   #refreshedAtMs = Number.NEGATIVE_INFINITY;
   #doubtsUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: OwnEntrancesOptions) {
-    const { source, saved, publish, self } = options;
+    const { source, saved, publish, isNotifying } = options;
     this.#options = options;
-    this.#isNewInstallation = saved.loaded?.isNewInstallation;
     this.#list = { scope: source.scope, isNotifying: false, omitted: 0, entrances: [] };
-    this.#losses = new SiteLosses(options, saved.loaded?.list.notes?.unwatched ?? [], () => this.#publishSoon());
-    source.restore?.(saved.loaded?.list.entrances ?? [], options.memory?.containerPorts);
-    // An installer may restart a new node before its first measurement, and the next run must not look like an upgrade.
-    if (self.isFirstRun === true && saved.loaded === null) this.#remember(true);
+    this.#losses = new SiteLosses(options, saved.loaded?.notes?.unwatched ?? [], () => this.#publishSoon());
+    source.restore?.(saved.loaded?.entrances ?? [], options.memory?.containerPorts);
     options.memory?.scheduleFirstLook(
       options.scheduler,
       () => [...this.#entrances.values()],
       () => this.#publishSoon(),
     );
     // Until the source answers, the saved list keeps the open findings from being withdrawn.
-    if (saved.loaded?.list.scope === source.scope && needsRestoring(saved.loaded.list))
-      publish(entrancesKind, (this.#list = { ...saved.loaded.list, isNotifying: this.#isNotifying() }));
+    if (saved.loaded?.scope === source.scope && needsRestoring(saved.loaded))
+      publish(entrancesKind, (this.#list = { ...saved.loaded, isNotifying }));
+    saved.track(() => this.#list);
   }
 
   get checks(): ServiceCheck[] {
@@ -169,11 +164,6 @@ export class OwnEntrances {
   /** Reads the declarations again. Call this method with each measurement. */
   update(): void {
     const { source, policy, network, self } = this.#options;
-    if (this.#inputs.length === 0) {
-      const restarts = network.record(restartsKind, self.id);
-      if (restarts === undefined) return;
-      this.#remember(this.#isNewInstallation ?? restarts.length === 0);
-    }
     const sites = source.sites();
     // The node learns a moment after a new policy which checks have an address of its machine.
     const inputs = [sites, policy()?.checks, network.record(hostedChecksKind, self.id)];
@@ -298,18 +288,6 @@ export class OwnEntrances {
     if (this.#otherLists.size > 0 && this.#declaredNames.size > 0) this.#publishSoon();
   }
 
-  #remember(isNewInstallation: boolean): void {
-    const { saved } = this.#options;
-    this.#isNewInstallation = isNewInstallation;
-    saved.track(() => ({ isNewInstallation, list: this.#list }));
-    void saved.save();
-  }
-
-  #isNotifying(): boolean {
-    const { mode } = this.#options;
-    return mode === 'auto' ? this.#isNewInstallation === true : mode === 'notify';
-  }
-
   #declareAgain(): void {
     const sites = this.#options.source.sites();
     if (sites !== null) this.#declare(sites);
@@ -395,7 +373,9 @@ export class OwnEntrances {
   /** Returns the entrances whose outage would send a message. Before the first declaration, the saved list has them. */
   #watchedEntrances(): readonly Entrance[] {
     const entrances = this.#share === undefined ? this.#list.entrances : [...this.#entrances.values()].map(describe);
-    return this.#isNotifying() ? entrances.filter(({ usual, state }) => usual !== 'none' && state !== 'removed') : [];
+    return this.#options.isNotifying
+      ? entrances.filter(({ usual, state }) => usual !== 'none' && state !== 'removed')
+      : [];
   }
 
   /** Without a controller, no request confirms a defect, and an owner may delete a Service just before its Ingress. */
@@ -485,7 +465,7 @@ export class OwnEntrances {
     const entrances = all.slice(0, this.#share?.listLength ?? 0);
     const listed = new Set(entrances.map(({ name }) => name));
     const omitted = [...this.#declaredNames].filter((name) => !listed.has(name) && !isBarred(name)).length;
-    const list = { scope: this.#list.scope, isNotifying: this.#isNotifying(), omitted, entrances };
+    const list = { scope: this.#list.scope, isNotifying: this.#options.isNotifying, omitted, entrances };
     const { unwatched = [], controllers = [] } = this.#options.source.sites() ?? {};
     const crowded = all.slice(entrances.length).some(isFailing) ? [furtherOutages] : [];
     return withNotes(list, this.#losses.annotate([...crowded, ...gapsOf(this.#entrances), ...unwatched]), controllers);

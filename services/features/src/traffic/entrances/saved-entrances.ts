@@ -4,24 +4,16 @@ import { type EntranceList, entrancesKind } from '../../records/entrances/record
 import { decodeStored, type StateDeclaration, stored } from '../../core/state.js';
 import { encodeWithin } from '../../records/shrinking.js';
 
-export interface SavedEntrances {
-  /** True if the node's data directory was new when the file was first written. */
-  readonly isNewInstallation: boolean;
-  readonly list: EntranceList;
-}
-
 /** The list is stored in its wire format, so the file stays compatible across releases. */
-export const entrancesFile: StateDeclaration<SavedEntrances, { isNewInstallation: boolean; list: string }> = {
+export const entrancesFile: StateDeclaration<EntranceList, { isNewInstallation: boolean; list: string }> = {
   name: 'entrances.json',
   maxBytes: 32_768,
   content: 'entrances of this node',
   schema: stored.object({ isNewInstallation: stored.boolean, list: stored.text }),
-  toStored: ({ isNewInstallation, list }) => ({
-    isNewInstallation,
+  toStored: (list) => ({
+    // After a rollback, release 0.9.0 requires this field, and sends the messages of sites only if it is true.
+    isNewInstallation: true,
     list: toHex(encodeWithin(entrancesKind, list, entrancesKind.maxBytes)),
   }),
-  fromStored: ({ isNewInstallation, list: hex }) => {
-    const list = decodeStored(entrancesKind, hex);
-    return list && { isNewInstallation, list };
-  },
+  fromStored: ({ list }) => decodeStored(entrancesKind, list),
 };

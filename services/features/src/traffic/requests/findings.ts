@@ -168,7 +168,7 @@ function subjectOfSite(site: string, group: readonly PlacedCounter[], view: Find
   return subjectId('check', isLocal ? node : '', site);
 }
 
-/** The requests follow the setting of the entrances, so that an upgrade brings no new messages unasked. */
+/** `STARLING_ENTRANCES=show` also stops the messages about the requests of those sites. */
 function isOnlyShown(group: Group, view: FinderView): boolean {
   const [{ node, unit }] = group;
   const entrances = agreedEntrances(view).shown.filter(
