@@ -61,7 +61,7 @@ function project(name: string, include: string[], options: ProjectOptions) {
 const compatibility: ProjectOptions = { timeoutMs: 240_000, nodes: true };
 /** This file uses `vi.mock`, which needs the sources. So do the tables of the documents. */
 const mockingTest = 'services/node/src/compose.test.ts';
-/** These files run the code of earlier releases, which must first be installed and bundled. */
+/** These files run the code of the last release, which must first be installed and bundled. */
 const releasedPrograms =
   'test/processes/compatibility/@(library|mixed-network|policy|records|senders|stored-data).test.ts';
 

@@ -44,8 +44,8 @@ export async function measureLastRelease(part, { minutes, machines }) {
   if (!parts.includes(part)) return [];
   const file = join(folder, `figures-${process.pid}.json`);
   const flags = [`--only=${part}`, `--minutes=${minutes}`, `--machines=${machines}`, `--json=${file}`];
-  // A release from 0.7.0 on would otherwise measure its own predecessor.
-  if (existsSync(join(folder, 'test/bench/last-release.mjs'))) flags.push('--no-baseline');
+  // The release would otherwise measure its own predecessor.
+  flags.push('--no-baseline');
   execFileSync(process.execPath, ['test/bench/run.mjs', ...flags], {
     cwd: folder,
     stdio: ['ignore', 'ignore', 'inherit'],

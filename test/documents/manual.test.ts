@@ -1,16 +1,14 @@
 /** The manual stays short, its commands are valid, and every page that a program or the chart names can be found. */
-import { basename, dirname, join } from 'node:path';
+import { basename } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../services/cli/src/command.js';
 import * as commands from '../../services/cli/src/commands/index.js';
 import { runCommandLine } from '../../services/cli/src/parser.js';
 import { anchorsOf, documents, filesIn, textOf } from './pages.js';
 
-/** A forwarding page keeps a path that a release prints, and only links to the present home of its topic. */
-const isForwarding = (page: string): boolean => textOf(page).startsWith('# Moved\n');
 const isGenerated = (page: string): boolean => textOf(page).includes('<!-- Generated ');
 
-const pages = documents.filter((document) => document.startsWith('docs/') && !isForwarding(document));
+const pages = documents.filter((document) => document.startsWith('docs/'));
 const protocolPages = ['docs/PROTOCOL.md', 'docs/MONITOR-RECORDS.md'];
 const writtenPages = pages.filter((page) => !protocolPages.includes(page) && !isGenerated(page));
 const userPages = pages.filter((page) => /^docs\/(?:start|detect|alert|investigate|operate)\//.test(page));
@@ -81,7 +79,7 @@ describe('the ways into the manual', () => {
     expect(listed.filter((page) => !contents.includes(`](${page.replace('docs/', '')})`))).toEqual([]);
   });
 
-  it('the code and the chart name only pages that exist and do not just forward', () => {
+  it('the code and the chart name only pages that exist', () => {
     const sources = ['services', 'ui/src', 'charts', 'k8s'].flatMap((folder) => [
       ...filesIn(folder, /\.(ts|vue|mjs|yaml|tpl|txt)$/),
     ]);
@@ -92,26 +90,13 @@ describe('the ways into the manual', () => {
     expect(mentions.filter(({ page }) => !pages.includes(page))).toEqual([]);
   });
 
-  it('no document links to a forwarding page', () => {
-    const forwarding = documents.filter(isForwarding);
-    const detours = documents.flatMap((document) =>
-      Array.from(textOf(document).matchAll(/\]\(([^)#\s]+)/g), ([, path = '']) => ({ document, path })),
-    );
-    expect(detours.filter(({ document, path }) => forwarding.includes(join(dirname(document), path)))).toEqual([]);
-  });
-
-  it('each page and section that a release prints still exists', () => {
+  it('each page and section that the last release prints still exists', () => {
     const printed = textOf('test/documents/printed-pages.txt').match(/^docs\/.+/gm) ?? [];
     const lost = printed.filter((link) => {
       const [page = '', anchor] = link.split('#');
       return !documents.includes(page) || (anchor !== undefined && !anchorsOf(textOf(page)).includes(anchor));
     });
     expect(printed.length).toBeGreaterThan(20);
-    expect(lost, 'Leave a forwarding page').toEqual([]);
-  });
-
-  it('a forwarding page stays only if a release prints its name', () => {
-    const printed = textOf('test/documents/printed-pages.txt').split('\n');
-    expect(documents.filter((page) => isForwarding(page) && !printed.includes(page))).toEqual([]);
+    expect(lost, 'Programs of the last release send their users there').toEqual([]);
   });
 });

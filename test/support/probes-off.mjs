@@ -15,8 +15,8 @@ export const apartFromMachine = {
 const helpByScript = new Map();
 
 /**
- * Returns the part of `apartFromMachine` that a program knows. Gateways and the nodes of earlier releases reject the other
- * settings, so the program is asked which settings it has.
+ * Returns the part of `apartFromMachine` that a program knows. A gateway rejects these settings,
+ * so the program is asked which settings it has.
  * @param {string} script
  * @returns {Record<string, string>}
  */

@@ -1,17 +1,14 @@
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { PeersResponse, RulesResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { releasedRules } from '../../processes/compatibility/programs.js';
-import { buildReleases, programsOf } from '../../processes/compatibility/released-build.js';
-import { isInHistory } from '../../processes/compatibility/releases.js';
+import { released, setup as buildRelease } from '../../processes/compatibility/released-build.js';
+import { isInHistory, lastRelease } from '../../processes/compatibility/releases.js';
 import type { Host } from './fleet/host.js';
 import { canMakeNamespaces } from './fleet/namespace.js';
 import { startPolicyFleet } from './fleet/policy.js';
 
 const poll = { timeout: 90_000, interval: 250 };
 
-/** Host 2 runs the release 0.1.0. A firewall separates the hosts 1, 3 and 4 from the others, so only host 2 relays. */
+/** Host 2 runs the last release. A firewall separates the hosts 1, 3 and 4 from the others, so only host 2 relays. */
 async function prepare(host: Host): Promise<void> {
   const number = Number(host.name.replace('host-', ''));
   if (number > 4) {
@@ -20,18 +17,13 @@ async function prepare(host: Host): Promise<void> {
       `echo 'table ip wall { chain in { type filter hook input priority 0; ${rule}; }; }' | nft -f -`,
     );
   }
-  if (number !== 2) return;
-  host.script = programsOf('0.1.0').node;
-  const rules = join(host.settings['STARLING_CERTIFICATE_DIR'] ?? '', 'rules.json');
-  writeFileSync(rules, JSON.stringify(Object.fromEntries(releasedRules.map((name) => [name, false]))));
-  host.settings['STARLING_RULES'] = rules;
-  for (const name of ['STARLING_CHANGES', 'STARLING_EXPECTATIONS']) delete host.settings[name];
+  if (number === 2) host.script = released.node;
 }
 
-it.skipIf(!canMakeNamespaces || !isInHistory('0.1.0'))(
-  'a changed rule holds behind an old relay, after a restart of all nodes, and on a host that joins later',
+it.skipIf(!canMakeNamespaces || !isInHistory(lastRelease))(
+  'a changed rule holds behind a relay of the last release, after a restart of all nodes, and on a host that joins later',
   async ({ annotate }) => {
-    await buildReleases('0.1.0');
+    await buildRelease();
     const { fleet, apply } = await startPolicyFleet({ hosts: 6, senders: [], prepare });
     const otherPeers = async () =>
       (await fleet.get<PeersResponse>('/v1/peers', fleet.host(6)))?.peers.filter(({ name }) => name !== 'host-5');
@@ -39,8 +31,7 @@ it.skipIf(!canMakeNamespaces || !isInHistory('0.1.0'))(
     const ruleOn = async (host: Host) =>
       (await fleet.get<RulesResponse>('/v1/rules', host))?.rules.find(({ name }) => name === 'queue')?.definition;
     const untilAllHave = async (above: number) => {
-      for (const host of fleet.hosts.filter(({ name }) => name !== 'host-2'))
-        await expect.poll(() => ruleOn(host), poll).toBe(`queue_length above ${above}`);
+      for (const host of fleet.hosts) await expect.poll(() => ruleOn(host), poll).toBe(`queue_length above ${above}`);
     };
     const policyWith = (above: number) => ({ rules: { queue: { metric: 'queue_length', above, optional: true } } });
     await expect.poll(async () => (await apply(policyWith(10))).output, poll).toContain('applied by');
@@ -50,8 +41,8 @@ it.skipIf(!canMakeNamespaces || !isInHistory('0.1.0'))(
     const { code, output } = await apply(policyWith(20));
     await untilAllHave(20);
     await annotate(`The rule held everywhere ${Date.now() - startedAtMs} ms after the command was started.`);
-    expect(output).toMatch(/^- +"above": 10,\n\+ +"above": 20,\n.*^applied by 5 of 6; too old: host-2\n$/ms);
-    expect(code).toBe(3);
+    expect(output).toMatch(/^- +"above": 10,\n\+ +"above": 20,\n.*^applied by 6 of 6\n$/ms);
+    expect(code).toBe(0);
 
     await Promise.all(fleet.hosts.map((host) => host.crash()));
     await Promise.all(fleet.hosts.map((host) => host.start()));

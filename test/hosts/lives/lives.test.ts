@@ -6,8 +6,8 @@ import type { PolicyResponse, SilencesResponse } from '@starling/contract';
 import { beforeAll, describe, it } from 'vitest';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
 import { saveGateway } from '../../../services/cli/src/saved-gateway.js';
-import { buildReleases, programsOf } from '../../processes/compatibility/released-build.js';
-import { isInHistory } from '../../processes/compatibility/releases.js';
+import { released, setup as buildRelease } from '../../processes/compatibility/released-build.js';
+import { isInHistory, lastRelease } from '../../processes/compatibility/releases.js';
 import { canMakeNamespaces } from '../incidents/fleet/namespace.js';
 import { eventually } from '../../support/eventually.js';
 import { addressOf, fakeTimeLibrary, Lan, type LanHost } from './lan.js';
@@ -18,22 +18,21 @@ type Three = [LanHost, LanHost, LanHost];
 const lateMessageMs = 45_000;
 
 describe.runIf(canMakeNamespaces).concurrent('a network of real nodes', () => {
-  beforeAll(() => buildReleases('0.4.0'));
+  beforeAll(buildRelease);
 
-  it.runIf(isInHistory('0.4.0'))(
+  it.runIf(isInHistory(lastRelease))(
     'returns whole from a power cut after all its machines were replaced',
     async (test) => {
       const lan = await Lan.open(test, 'host-1,host-2');
       const programOf = (number: number): { program?: string } =>
-        [2, 4, 10].includes(number) ? { program: programsOf('0.4.0').cli } : {};
+        [2, 4, 10].includes(number) ? { program: released.cli } : {};
       const hosts = await lan.form(6, (number) => ({ ...programOf(number), isSender: number >= 5 }));
       // The node of the host on which the operator works stands in for the gateway of `starling connect`.
       saveGateway(new OperatorFolder(lan.path('operator')), { url: 'http://127.0.0.1:9741' });
 
       let lastLeaveAtMs = 0;
       for (let number = 7; number <= 12; number++) {
-        // Only today's command can tell that no seed runs.
-        const invitedAt = hosts.filter(({ name }) => name !== 'host-10').at(-1) as LanHost;
+        const invitedAt = hosts.at(-1) as LanHost;
         const added = await lan.add(`host-${number}`, { ...programOf(number), isSender: number % 2 === 1, invitedAt });
         added.start();
         hosts.push(added);

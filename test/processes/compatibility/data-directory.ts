@@ -5,6 +5,7 @@ import type { EventsResponse, HistoryResponse, RecordResponse, SelfResponse, Nod
 import { expect } from 'vitest';
 import { deadlineMs } from './programs.js';
 import { importReleased } from './released-build.js';
+import { lastRelease } from './releases.js';
 
 /** Returns the body of a response of the API; null unless the status is 200. */
 export type Get = <T>(path: string) => Promise<T | null>;
@@ -22,18 +23,26 @@ export interface Stored {
 export const recordedMetric = 'system.cpu.utilization';
 const poll = { timeout: deadlineMs, interval: 250 };
 
-/** Lets the code of 0.1.0-beta record an hour in which the CPU was ever busier, without waiting for it. */
+/** Lets the code of the last release record an hour in which the CPU was ever busier, without waiting for it. */
 export async function recordHour(dataDir: string): Promise<void> {
   const { openHistory } = await importReleased<{
     openHistory: (options: object) => Promise<{ record: (readings: object[]) => void; close: () => Promise<void> }>;
-  }>('0.1.0-beta', 'history');
-  let [content, second] = ['', 0];
+  }>('history');
+  let content = '';
+  let second = 0;
   const startMs = Date.now() - 3_600_000;
   const history = await openHistory({
-    file: { read: () => null, write: (text: string) => (content = text) },
+    files: {
+      whole: { read: async () => null, write: async (text: string) => void (content = text) },
+      recent: { read: async () => null, write: async () => undefined },
+    },
     clock: { now: () => ({ monotonicMs: 1_000 * second, wallMs: startMs + 1_000 * second }) },
     predecessor: () => null,
-    version: '0.1.0',
+    version: lastRelease,
+    nodeCount: () => 1,
+    oldNodes: () => [],
+    publish: () => undefined,
+    phase: 0,
   });
   const metric = { name: recordedMetric, attributes: {}, unit: '1', type: 'gauge', exponent: -3 };
   for (; second <= 3_600; second++) history.record([{ metric, value: second / 3_600, seconds: 1 }]);

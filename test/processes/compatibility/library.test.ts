@@ -10,12 +10,11 @@ import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
 import type * as Library from '../../../services/network/src/library/index.js';
 import { hasQuic } from '../../support/transport-endpoint.js';
 import { deadlineMs, today } from './programs.js';
-import { programsOf } from './released-build.js';
+import { released } from './released-build.js';
 import { lastRelease, root, skipReason } from './releases.js';
 import { type RunningNode, Site } from './site.js';
 
 const bundle = pathToFileURL(join(root, 'services', 'network', 'dist', 'bundle.js')).href;
-const reason = skipReason(lastRelease);
 const poll = { timeout: deadlineMs, interval: 250 };
 
 let site: Site;
@@ -63,14 +62,14 @@ const view = async () => (await relay.get<NodesResponse>('/v1/nodes')) as NodesR
 const stateAtRelay = async (name: string) => (await view()).nodes.find((node) => node.name === name)?.state;
 const namesAt = (program: Program) => program.members().map(({ name }) => name);
 
-describe.skipIf(reason !== '')(`Programs beside a node of ${lastRelease}${reason}`, () => {
+describe.skipIf(skipReason !== '')(`Programs beside a node of ${lastRelease}${skipReason}`, () => {
   beforeAll(async () => {
     library = await import(bundle);
     site = await Site.open(mkdtempSync(join(tmpdir(), 'starling-library-')), 0);
     await site.starling(today, 'init --seeds 127.0.0.1:9740 --dir operator');
     const programs = ['writer', 'reader', 'victim'];
     for (const name of ['relay', ...programs]) await admit(name);
-    relay = await site.startNode(programsOf(lastRelease), 'relay');
+    relay = await site.startNode(released, 'relay');
     programs.forEach(setSeed);
   });
 
@@ -128,7 +127,7 @@ describe.skipIf(reason !== '')(`Programs beside a node of ${lastRelease}${reason
   });
 
   it('a program obeys a revocation and confirms it, and the revoked program learns why it is alone', async () => {
-    expect(await site.starling(today, `revoke writer --dir operator --url ${relay.url}`)).not.toContain('too old');
+    expect(await site.starling(today, `revoke writer --dir operator --url ${relay.url}`)).toContain('applied by');
     await expect.poll(() => namesAt(reader), poll).not.toContain('writer');
     await expect.poll(() => writer.errors, poll).toEqual([expect.stringMatching(/reaches no other member.*revoked/)]);
   });

@@ -1,17 +1,10 @@
-/** Nodes, gateways and command lines of the releases and of today, in one network. The tests build on one another. */
+/** Nodes, gateways and command lines of the last release and of today, in one network. The tests build on one another. */
 import { readdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import type {
-  ChecksResponse,
-  NodeResponse,
-  NodesResponse,
-  PeersResponse,
-  RevocationsResponse,
-  SnapshotMessage,
-} from '@starling/contract';
+import type { ChecksResponse, NodesResponse, RevocationsResponse, SnapshotMessage } from '@starling/contract';
 import { revocationsKind } from '@starling/features';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
@@ -20,34 +13,19 @@ import { disagreementOf, failedIn } from '../integration/local-nodes.js';
 import { cluster, type NodeProcess, ProcessNetwork, requestApi } from '../integration/node-process.js';
 import type { ReceivedNotification } from '../integration/notification-server.js';
 import { expectRecordedHour, expectWhole, recordedMetric, recordHour } from './data-directory.js';
-import { deadlineMs, fillQueues, getJson, queueSettings, readStream, run, startGateway, today } from './programs.js';
-import { programsOf } from './released-build.js';
-import { currentVersion, isRunning, lastRelease, oldestRelease, runningReleases, skipReason } from './releases.js';
+import { deadlineMs, fillQueues, queueSettings, readStream, run, startGateway, today } from './programs.js';
+import { released } from './released-build.js';
+import { currentVersion, lastRelease, skipReason } from './releases.js';
 
 /** The name of each version begins the names of its nodes. */
-const releaseByVersion = { beta: oldestRelease, first: '0.1.0', second: '0.2.0', last: lastRelease } as const;
-type ReleasedVersion = keyof typeof releaseByVersion;
-type Version = ReleasedVersion | 'new';
+const programs = { last: released, new: today };
+type Version = keyof typeof programs;
 
-const runningOf = (...versions: ReleasedVersion[]): ReleasedVersion[] =>
-  versions.filter((version) => isRunning(releaseByVersion[version]));
-const programsOfVersion = (version: Version) => (version === 'new' ? today : programsOf(releaseByVersion[version]));
-/** Pairs each released version with today's version, in both orders. */
-const directionsOf = (versions: readonly Version[]): [Version, Version][] => [
-  ...versions.map((version): [Version, Version] => [version, 'new']),
-  ...versions.map((version): [Version, Version] => ['new', version]),
+const directions: [Version, Version][] = [
+  ['last', 'new'],
+  ['new', 'last'],
 ];
-
-const released = runningOf('beta', 'first', 'second', 'last');
-const directions = directionsOf(released);
-const senders = [...released, 'new'].map((version) => `${version}-1`);
-const withoutPolicies = runningOf('beta', 'first').map((version) => `${version}-1`);
-/** Beside the senders, the network has the node `new-2`. */
-const size = senders.length + 1;
-const appliedPolicy = `applied by ${size - withoutPolicies.length} of ${size}; too old: ${withoutPolicies.join(', ')}`;
-const reason = skipReason(...released.map((version) => releaseByVersion[version]));
-const releaseNames = released.map((version) => `${releaseByVersion[version]} ("${version}")`);
-const title = `${releaseNames.join(', ')} beside today's ("new")${reason}`;
+const senders = ['last-1', 'new-1'];
 const poll = { timeout: deadlineMs, interval: 250 };
 
 let network: ProcessNetwork;
@@ -55,7 +33,7 @@ let operator: OperatorFolder;
 const nodes = new Map<string, NodeProcess>();
 const node = (name: string) => nodes.get(name) as NodeProcess;
 const view = (name: string) => node(name).get<NodesResponse>('/v1/nodes');
-const gateways = { beta: '', first: '', second: '', last: '', new: '' };
+const gateways = { last: '', new: '' };
 
 /** What the webhook accepted about the queues of `last-1`, such as "begun a by new-1". */
 const notifications: string[] = [];
@@ -77,15 +55,15 @@ const service = createServer((_request, response) => response.end());
 
 async function start(name: string, version: Version, settings: Record<string, string> = {}): Promise<void> {
   const seeds = [...nodes.values()].map(({ address }) => address);
-  const keys = version === 'beta' ? {} : { STARLING_OPERATOR_KEYS: operator.signer().id };
+  const keys = { STARLING_OPERATOR_KEYS: operator.signer().id };
   const program = await network.prepare(name, seeds, { ...queueSettings(network, name), ...keys, ...settings });
   await recordHour(program.dataDir);
-  nodes.set(name, network.run({ ...program, script: programsOfVersion(version).node }));
+  nodes.set(name, network.run({ ...program, script: programs[version].node }));
 }
 
 async function starling(cli: Version, gateway: Version, from: Version, ...args: string[]) {
   const target = ['--url', gateways[gateway], '--from', `${from}-1`];
-  const { code, stdout, stderr } = await run(programsOfVersion(cli).cli, [...args, ...target]);
+  const { code, stdout, stderr } = await run(programs[cli].cli, [...args, ...target]);
   return { code, output: stdout + stderr };
 }
 
@@ -93,7 +71,7 @@ function ended(code: number, text: string | RegExp) {
   return { code, output: expect.stringMatching(text) as string };
 }
 
-describe.skipIf(reason !== '')(title, () => {
+describe.skipIf(skipReason !== '')(`${lastRelease} ("last") beside today's ("new")${skipReason}`, () => {
   beforeAll(async () => {
     network = await ProcessNetwork.open();
     await new Promise<void>((resolve) => webhook.listen(0, '127.0.0.1', resolve));
@@ -101,7 +79,7 @@ describe.skipIf(reason !== '')(title, () => {
     const notify = { STARLING_NOTIFY: `http://127.0.0.1:${(webhook.address() as AddressInfo).port}` };
     operator = new OperatorFolder(join(network.folder, 'operator'));
     await operator.create(cluster, ['web-1:9740']);
-    for (const version of ['new', ...released] as const) await start(`${version}-1`, version, notify);
+    for (const version of ['new', 'last'] as const) await start(`${version}-1`, version, notify);
     await start('new-2', 'new');
   });
 
@@ -128,34 +106,12 @@ describe.skipIf(reason !== '')(title, () => {
   it.each(directions)('the %s gateway streams the view of %s nodes', async (gateway, target) => {
     const others = senders.filter((name) => name !== `${target}-1`).map(node);
     gateways[gateway] ||= (
-      await startGateway(network, programsOfVersion(gateway).gateway, [node(`${target}-1`), ...others])
+      await startGateway(network, programs[gateway].gateway, [node(`${target}-1`), ...others])
     ).url;
     const messages = await readStream<SnapshotMessage>(`${gateways[gateway]}/v1/stream?target=${target}-1`);
     const snapshot = messages.find(({ type }) => type === 'snapshot');
     expect(snapshot?.asOf.name).toBe(`${target}-1`);
     expect(snapshot?.nodes.map(({ name }) => name).sort()).toEqual([...nodes.keys()].sort());
-  });
-
-  it('the beta gateway gets only signed values of one node, which its page verifies', async () => {
-    const differences = async () => {
-      const response = await fetch(`${gateways.beta}/v1/nodes/last-1`);
-      if (!response.ok) return response.text();
-      const shown = Object.keys(((await response.json()) as NodeResponse).node.values);
-      const signed = Object.keys(
-        (await node('last-1').get<NodeResponse>('/v1/self?deprecated=false'))?.node.values ?? {},
-      );
-      return [...shown.filter((id) => !signed.includes(id)), ...signed.filter((id) => !shown.includes(id))];
-    };
-    // A node that has just started still gains series.
-    await expect.poll(differences, poll).toEqual([]);
-  });
-
-  it('beta nodes answer the requests of the new page', async () => {
-    expect(await getJson(`${gateways.new}/v1/nodes/new-1?deprecated=false`)).toMatchObject({
-      asOf: { name: 'beta-1' },
-    });
-    const messages = await readStream<SnapshotMessage>(`${gateways.new}/v1/stream?deprecated=false`);
-    expect(messages.find(({ type }) => type === 'snapshot')?.asOf.name).toBe('beta-1');
   });
 
   it.each(directions)('the %s command line works against %s nodes', async (cli, other) => {
@@ -170,7 +126,7 @@ describe.skipIf(reason !== '')(title, () => {
     expect(await command('notify', 'test')).toEqual(ended(0, 'webhook'));
   });
 
-  it.each(directionsOf(runningOf('second', 'last')))(
+  it.each(directions)(
     'the %s command line applies a policy, and reads checks, incidents and changes, through %s nodes',
     async (cli, other) => {
       const command = (...args: string[]) => starling(cli, other, other, ...args);
@@ -178,7 +134,7 @@ describe.skipIf(reason !== '')(title, () => {
       const { port } = service.address() as AddressInfo;
       writeFileSync(file, `checks:\n  shop-${cli}: { url: "http://127.0.0.1:${port}", every: 1s }\n`);
       const applied = await command('apply', file, '--dir', operator.path);
-      expect(applied).toEqual(ended(3, appliedPolicy));
+      expect(applied).toEqual(ended(0, 'applied by 3 of 3'));
       // Each version counts the votes of the other version.
       const checks = async () => (await node(`${other}-1`).get<ChecksResponse>('/v1/checks'))?.checks;
       const votes = Array<object>(3).fill({ state: 'up' });
@@ -191,47 +147,28 @@ describe.skipIf(reason !== '')(title, () => {
     },
   );
 
-  it.each(runningOf('second'))(
-    "today's apply names what a %s node would skip, and signs only with --force",
-    async () => {
-      const file = join(network.folder, 'policy.yaml');
-      writeFileSync(file, 'x-shared: {}\n');
-      const apply = (...flags: string[]) =>
-        starling('new', 'new', 'new', 'apply', file, '--dir', operator.path, ...flags);
-      expect(await apply()).toEqual(ended(1, /on second-1 will skip the section x-shared[^]*Nothing was changed/));
-      expect(await apply('--force')).toEqual(ended(3, /second-1: section x-shared: [^]*applied in part: second-1/));
-      writeFileSync(file, '{}');
-      expect(await apply()).toEqual(ended(3, appliedPolicy));
-    },
-  );
-
-  it("today's status names the nodes of the releases", async () => {
+  it("today's status names the nodes of the last release", async () => {
     const { output } = await starling('new', 'new', 'new', 'status');
-    // The prereleases report the version 0.1.0 too.
-    const oldest = isRunning('0.1.0') ? '0.2.0 on second-1; 0.1.0 on beta-1 and first-1' : '0.1.0 on beta-1';
-    expect(output).toContain(
-      `\nVersions are mixed: ${currentVersion} on 2 machines; ${lastRelease} on last-1; ${oldest}.\n`,
-    );
+    expect(output).toContain(`\nVersions are mixed: ${currentVersion} on 2 machines; ${lastRelease} on last-1.\n`);
   });
 
-  it('senders of all versions send each notification once, and each continues what another sent', async () => {
+  it('senders of both versions send each notification once, and each continues what the other sent', async () => {
     await expect.poll(() => notifications, poll).not.toEqual([]);
-    const firstSender = notifications[0]?.split(' ').at(-1) ?? '';
-    const otherSenders = senders.filter((name) => name !== firstSender);
-    const queues = [...'abcdef'].slice(0, otherSenders.length);
-    const expected = [`begun a by ${firstSender}`];
-    // Each further sender resolves one queue and reports the next. A sender reports the end of a problem only if it
-    // knows that another sender has reported the beginning.
-    for (const [index, sender] of otherSenders.entries()) {
-      const fullQueue = queues[index + 1];
-      acceptedSenders = [sender];
-      const lengths = queues.slice(0, index + 2).map((queue) => [queue, queue === fullQueue ? 2 : 0] as const);
-      fillQueues(node('last-1'), Object.fromEntries(lengths));
-      expected.push(`ended ${queues[index]} by ${sender}`);
-      if (fullQueue !== undefined) expected.push(`begun ${fullQueue} by ${sender}`);
-      await expect.poll(() => notifications.length, poll).toBeGreaterThanOrEqual(expected.length);
-    }
-    expect([...notifications].sort()).toEqual(expected.sort());
+    const first = notifications[0]?.split(' ').at(-1) ?? '';
+    const second = senders.find((name) => name !== first) ?? '';
+    // A sender reports the end of a problem only if it knows that the other sender has reported the beginning.
+    acceptedSenders = [second];
+    fillQueues(node('last-1'), { a: 0, b: 2 });
+    await expect.poll(() => notifications.length, poll).toBeGreaterThanOrEqual(3);
+    acceptedSenders = [first];
+    fillQueues(node('last-1'), { a: 0, b: 0 });
+    await expect.poll(() => notifications.length, poll).toBeGreaterThanOrEqual(4);
+    expect([...notifications].sort()).toEqual([
+      `begun a by ${first}`,
+      `begun b by ${second}`,
+      `ended a by ${second}`,
+      `ended b by ${first}`,
+    ]);
   });
 
   it('no node has banned a peer or rejected a record as invalid', async () => {
@@ -253,7 +190,7 @@ describe.skipIf(reason !== '')(title, () => {
     }
   });
 
-  it('a beta node is named as too old for a revocation, and is not banned for the records that it still relays', async () => {
+  it('nodes of both versions apply a revocation', async () => {
     await start('stolen', 'new');
     const current = node('new-1');
     const names = async () => (await current.nodes()).map(({ name }) => name);
@@ -264,65 +201,36 @@ describe.skipIf(reason !== '')(title, () => {
     const path = `/v1/revocations?entry=${Buffer.from(revocationsKind.encode(entries)).toString('base64url')}`;
     await requestApi(current.program.apiPort, path, network.client, { method: 'POST' });
     const progress = async () => formatProgress((await current.get('/v1/revocations')) as RevocationsResponse);
-    await expect.poll(progress, poll).toBe(`applied by ${size - 1} of ${size}; too old: beta-1`);
-
-    const rejectedBefore = await current.rejectedCount('revoked');
-    await expect.poll(() => current.rejectedCount('revoked'), poll).toBeGreaterThan(rejectedBefore);
+    await expect.poll(progress, poll).toBe('applied by 3 of 3');
+    await expect.poll(async () => (await node('last-1').nodes()).map(({ name }) => name), poll).not.toContain('stolen');
     expect(await names()).not.toContain('stolen');
-    expect((await current.get<PeersResponse>('/v1/peers'))?.peers.map(({ name }) => name)).toContain('beta-1');
     await node('stolen').kill('SIGTERM');
     nodes.delete('stolen');
   });
 
-  it('a beta node that is upgraded keeps its identity, history, missing nodes and forgotten nodes', async () => {
+  it('a released node that is upgraded keeps its identity, history, missing nodes and forgotten nodes', async () => {
     await start('last-2', 'last');
-    await start('beta-2', 'beta');
+    await start('last-3', 'last');
     const missing = await node('new-2').id();
     const forgotten = await node('last-2').id();
     for (const name of senders)
       await expect.poll(async () => disagreementOf(await view(name), [...nodes.keys()]), poll).toBe('');
-    await Promise.all(['new-2', 'last-2', 'beta-2'].map((name) => node(name).kill()));
-    // The beta node still knows the revoked node, and hears that node leave only if the two were connected.
+    await Promise.all(['new-2', 'last-2', 'last-3'].map((name) => node(name).kill()));
     const failedAt = (viewer: string) =>
-      expect.poll(async () => failedIn(await view(viewer)).filter((name) => viewer !== 'beta-1' || name !== 'stolen'), {
-        ...poll,
-        message: `the failed nodes of ${viewer}`,
-      });
-    for (const name of senders) await failedAt(name).toEqual(['beta-2', 'last-2', 'new-2']);
-    // Each version follows what another version forgets.
-    expect(await starling('beta', 'new', 'new', 'forget', 'beta-2')).toEqual(ended(0, 'beta-2'));
-    expect(await starling('new', 'beta', 'beta', 'forget', 'last-2')).toEqual(ended(0, 'last-2'));
+      expect.poll(async () => failedIn(await view(viewer)), { ...poll, message: `the failed nodes of ${viewer}` });
+    for (const name of senders) await failedAt(name).toEqual(['last-2', 'last-3', 'new-2']);
+    // Each version follows what the other version forgets.
+    expect(await starling('last', 'new', 'new', 'forget', 'last-3')).toEqual(ended(0, 'last-3'));
+    expect(await starling('new', 'last', 'last', 'forget', 'last-2')).toEqual(ended(0, 'last-2'));
     for (const name of senders) await failedAt(name).toEqual(['new-2']);
 
-    const { id, incarnation } = (await node('beta-1').self()).node;
+    const { id, incarnation } = (await node('last-1').self()).node;
     // No other node remains from which the upgraded node could learn anything.
-    await Promise.all(senders.filter((name) => name !== 'beta-1').map((name) => node(name).kill('SIGTERM')));
-    await node('beta-1').kill('SIGTERM');
-    const { program } = node('beta-1');
-    fillQueues(node('beta-1'), {});
-    // This release did not store which nodes had failed, so a node waits 60 intervals for them.
-    const settings = { ...program.settings, STARLING_SAMPLE_INTERVAL: '200ms' };
-    const upgraded = network.run({ ...program, settings, script: today.node });
+    await node('new-1').kill('SIGTERM');
+    await node('last-1').kill('SIGTERM');
+    const { program } = node('last-1');
+    const upgraded = network.run({ ...program, script: today.node });
     await expectWhole((path) => upgraded.get(path), { id, incarnation, missing, forgotten });
     expect(readdirSync(program.dataDir).join()).not.toContain('damaged');
   });
 });
-
-// Only `--all` has the programs of these releases.
-for (const release of runningReleases.filter((other) => !Object.values<string>(releaseByVersion).includes(other)))
-  it.skipIf(skipReason(release) !== '')(
-    `a node of ${release} joins today's node, and is the seed of another${skipReason(release)}`,
-    async ({ onTestFinished }) => {
-      const ownNetwork = await ProcessNetwork.open();
-      onTestFinished(() => ownNetwork.close());
-      const first = await ownNetwork.start('first');
-      const program = await ownNetwork.prepare('released', [first.address]);
-      const between = ownNetwork.run({ ...program, script: programsOf(release).node });
-      const last = await ownNetwork.start('last', [between.address]);
-
-      for (const member of [first, between, last]) {
-        const states = async () => (await member.nodes()).map(({ name, state }) => `${name} ${state}`).sort();
-        await expect.poll(states, poll).toEqual(['first alive', 'last alive', 'released alive']);
-      }
-    },
-  );

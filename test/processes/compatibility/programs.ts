@@ -10,7 +10,7 @@ import { eventually } from '../../support/eventually.js';
 import type { Programs } from './released-build.js';
 import { root } from './releases.js';
 
-/** The default rules of the release, which does not start with a file that switches off any other. */
+/** The default rules that the rules of every fixture switch off. */
 export const releasedRules = [
   'filesystem-full',
   'filesystem-filling',

@@ -20,8 +20,11 @@ function vectorsOf(release: Release): (Vector & { readonly release: Release })[]
   return vectors.map((vector) => ({ ...vector, release }));
 }
 
-const releasedVectors = releasesWith('payloads.json').flatMap(vectorsOf);
-const reason = skipReason(lastRelease);
+/** Nodes no longer publish or read the record `check-totals`. A stored bundle may still hold that record. */
+const retiredKind = 53;
+const releasedVectors = releasesWith('payloads.json')
+  .flatMap(vectorsOf)
+  .filter(({ kind }) => kind !== retiredKind);
 
 it.each(releasedVectors)('a $name record of $release keeps its number, its values and its bytes', (vector) => {
   const kind = recordKinds.find(({ number }) => number === vector.kind);
@@ -32,12 +35,13 @@ it.each(releasedVectors)('a $name record of $release keeps its number, its value
   expect(plain(kind?.encode(decoded))).toMatch(new RegExp(`^${vector.payload}`));
 });
 
-describe.skipIf(reason !== '')(`${lastRelease}${reason}`, () => {
+describe.skipIf(skipReason !== '')(`${lastRelease}${skipReason}`, () => {
   const releasedKinds = recordKinds.filter(({ number }) => releasedVectors.some(({ kind }) => kind === number));
 
   it.each(releasedKinds)("decodes today's examples of $name", async (kind) => {
-    const module = await importReleased<Record<string, RecordKind>>(lastRelease, 'record-kinds');
-    const released = Object.values(module).find(({ number }) => number === kind.number);
+    const module = await importReleased<Record<string, RecordKind>>('record-kinds');
+    // The module is also a chunk of the node's bundle, and so exports more than the kinds.
+    const released = Object.values(module).find((value) => value?.number === kind.number && 'decode' in value);
     for (const example of kind.examples) expect(released?.decode(kind.encode(example)) ?? null).not.toBeNull();
   });
 });

@@ -1,14 +1,14 @@
-/** Builds the releases once for each machine, with the packages of their own lock files. */
+/** Builds the last release once for each machine, with the packages of its own lock file. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { commits, isInHistory, type Release, runningReleases, unpack } from './releases.js';
+import { commits, isInHistory, lastRelease, unpack } from './releases.js';
 
 const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'starling-releases');
 /** Raise the number when the way of building changes. */
-const buildNumber = 2;
+const buildNumber = 3;
 const services = ['node', 'gateway', 'cli'];
 
 /** Scripts that Node.js runs. */
@@ -18,70 +18,52 @@ export interface Programs {
   readonly cli: string;
 }
 
-/** Returns the folder with the sources, packages and bundles of a release. */
-export function folderOf(release: Release): string {
-  return join(cache, `${commits[release]}-${buildNumber}`);
-}
+/** The folder with the sources, packages and bundles of the last release. */
+export const releaseFolder = join(cache, `${commits[lastRelease]}-${buildNumber}`);
 
-export function programsOf(release: Release): Programs {
-  const script = (service: string, name: string): string => join(folderOf(release), 'services', service, 'dist', name);
-  return {
-    node: script('node', 'bundle.js'),
-    gateway: script('gateway', 'bundle.js'),
-    cli: script('cli', 'starling.js'),
-  };
-}
-
-/** The modules of the releases that tests import, by name. Paths begin in `services/node/src`. */
-const modules: Partial<Record<Release, Record<string, string>>> = {
-  '0.1.0-beta': { history: 'history/history.ts' },
-  '0.2.0': { 'record-kinds': '../../features/src/record-kinds.ts', policy: '../../features/src/policy/index.ts' },
-  '0.4.0': { policy: '../../features/src/base/policy/index.ts' },
-  '0.7.0': { 'record-kinds': '../../features/src/record-kinds.ts', policy: '../../features/src/core/policy/index.ts' },
-  '0.8.0': { 'record-kinds': '../../features/src/record-kinds.ts', policy: '../../features/src/core/policy/index.ts' },
-  '0.9.0': { 'record-kinds': '../../features/src/record-kinds.ts', policy: '../../features/src/core/policy/index.ts' },
+export const released: Programs = {
+  node: join(releaseFolder, 'services', 'node', 'dist', 'bundle.js'),
+  gateway: join(releaseFolder, 'services', 'gateway', 'dist', 'bundle.js'),
+  cli: join(releaseFolder, 'services', 'cli', 'dist', 'starling.js'),
 };
 
-export async function importReleased<Module>(release: Release, name: string): Promise<Module> {
-  return (await import(
-    pathToFileURL(join(folderOf(release), 'services', 'node', 'dist', `${name}.js`)).href
-  )) as Module;
+/** The modules of the last release that tests import, by name. Paths begin in `services/node/src`. */
+const modules = {
+  history: '../../features/src/past/history/history.ts',
+  policy: '../../features/src/core/policy/index.ts',
+  'record-kinds': '../../features/src/record-kinds.ts',
+};
+
+export async function importReleased<Module>(name: keyof typeof modules): Promise<Module> {
+  return (await import(pathToFileURL(join(releaseFolder, 'services', 'node', 'dist', `${name}.js`)).href)) as Module;
 }
 
-/** The global setup of vitest. */
-export function setup(): Promise<void> {
-  return buildReleases(...runningReleases);
-}
-
-/** Builds each release that the cache lacks and the git history has. */
-export async function buildReleases(...wanted: readonly Release[]): Promise<void> {
-  for (const release of wanted) {
-    const built = folderOf(release);
-    if (existsSync(built) || !isInHistory(release)) continue;
-    process.stdout.write(`Building ${release} in ${built} ...\n`);
-    const startMs = Date.now();
-    mkdirSync(cache, { recursive: true });
-    const folder = mkdtempSync(`${built}.partial-`);
-    try {
-      await buildIn(folder, release);
-      // Another checkout may have finished first.
-      if (!existsSync(built)) renameSync(folder, built);
-      process.stdout.write(`Building ${release}: done in ${((Date.now() - startMs) / 1_000).toFixed(1)} s\n`);
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
+/** Builds the last release if the cache lacks it and the git history has it. Vitest calls this as a global setup. */
+export async function setup(): Promise<void> {
+  if (existsSync(releaseFolder) || !isInHistory(lastRelease)) return;
+  process.stdout.write(`Building ${lastRelease} in ${releaseFolder} ...\n`);
+  const startMs = Date.now();
+  mkdirSync(cache, { recursive: true });
+  const folder = mkdtempSync(`${releaseFolder}.partial-`);
+  try {
+    await buildIn(folder);
+    // Another checkout may have finished first.
+    if (!existsSync(releaseFolder)) renameSync(folder, releaseFolder);
+    process.stdout.write(`Building ${lastRelease}: done in ${((Date.now() - startMs) / 1_000).toFixed(1)} s\n`);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
   }
 }
 
-async function buildIn(folder: string, release: Release): Promise<void> {
-  unpack(release, folder);
+async function buildIn(folder: string): Promise<void> {
+  unpack(lastRelease, folder);
   const options = ['--omit=dev', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error'];
   execFileSync('npm', ['ci', ...options, ...services.map((name) => `--workspace=services/${name}`)], { cwd: folder });
-  for (const name of services) await bundle(join(folder, 'services', name), name === 'node' ? modules[release] : {});
+  for (const name of services) await bundle(join(folder, 'services', name), name === 'node' ? modules : {});
   const loader = `exports.load = () => import('./bundle.js');\n`;
   const files = {
     'services/cli/dist/starling.js': `import { main } from './bundle.js';\nprocess.exitCode = await main(process.argv.slice(2));\n`,
-    // From 0.2.0 on, `starling node` and `starling gateway` start their programs through this file.
+    // `starling node` and `starling gateway` start their programs through this file.
     'services/node/dist/bundle.cjs': loader,
     'services/gateway/dist/bundle.cjs': loader,
     // The gateway does not start without a page, and no test opens the released one.

@@ -2,7 +2,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runsEverything } from '../../support/repetitions.js';
 
 export const root = join(import.meta.dirname, '..', '..', '..');
 
@@ -27,29 +26,18 @@ export const commits = {
 export type Release = keyof typeof commits;
 
 export const releases = Object.keys(commits) as Release[];
+/** The release whose programs work with today's. Of earlier releases, only the stored files must open. */
 export const lastRelease = '0.9.0' satisfies Release;
-/** The oldest release whose nodes form one network with today's nodes. */
-export const oldestRelease = '0.1.0-beta' satisfies Release;
-
-/** The releases whose programs this run builds and starts. The gate has the oldest and the last release. */
-export const runningReleases: readonly Release[] = runsEverything
-  ? releases.slice(0, releases.indexOf(oldestRelease) + 1)
-  : [lastRelease, oldestRelease];
-
-/** Returns true if this run has the programs of the release. Tests choose their cases with this filter. */
-export function isRunning(release: Release): boolean {
-  return runningReleases.includes(release);
-}
 
 /** Returns false in a shallow clone and in a copy without `.git`. */
 export function isInHistory(release: Release): boolean {
   return spawnSync('git', ['cat-file', '-e', `${commits[release]}^{commit}`], { cwd: root }).status === 0;
 }
 
-/** Returns the suffix for the titles of tests that need the releases. It is empty if the tests can run. */
-export function skipReason(...needed: readonly Release[]): string {
-  return needed.every(isInHistory) ? '' : ' (skipped: the git history lacks the releases; git fetch --unshallow)';
-}
+/** The suffix for the titles of tests that need the last release. It is empty if the tests can run. */
+export const skipReason = isInHistory(lastRelease)
+  ? ''
+  : ' (skipped: the git history lacks the release; git fetch --unshallow)';
 
 /** Writes the files of a release into a folder: all, or those below `paths`. */
 export function unpack(release: Release, folder: string, ...paths: string[]): void {

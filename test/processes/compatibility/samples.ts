@@ -320,7 +320,7 @@ export const samples: Readonly<Record<string, Sample>> = {
     availabilityFile,
     new Map([['shop', { day: [[500_000, 3_600, 3_540, 42_480]], month: [[20_833, 60, 60, 720]], year: [] }]]),
   ),
-  'entrances.json': stateSample(entrancesFile, { isNewInstallation: true, list: entrancesKind.examples[1]! }),
+  'entrances.json': stateSample(entrancesFile, entrancesKind.examples[1]!),
   'entrance-pasts.json': textSample(JSON.stringify, (text) => parseState(pastsFile, text), {
     isFirstLookDue: false,
     fromLoopback: ['shop.example'],

@@ -1,7 +1,4 @@
-/**
- * A released sender beside today's sender must neither repeat nor lose a cause or a victim. A sender of 0.2.0 knows no
- * incidents, and later senders group the findings themselves.
- */
+/** A sender of the last release beside today's sender must neither repeat nor lose a cause or a victim. */
 import { renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -13,12 +10,9 @@ import { ProcessNetwork } from '../integration/node-process.js';
 import type { ReceivedNotification } from '../integration/notification-server.js';
 import { noRules } from '../../support/cluster-process.js';
 import { deadlineMs, queueSettings, today } from './programs.js';
-import { programsOf } from './released-build.js';
-import { isRunning, type Release, releases, skipReason } from './releases.js';
+import { released } from './released-build.js';
+import { lastRelease, skipReason } from './releases.js';
 
-/** mixed-network.test.ts has the senders of the releases before 0.2.0. */
-const senderReleases: readonly Release[] = releases.slice(0, releases.indexOf('0.2.0') + 1).filter(isRunning);
-const reason = skipReason(...senderReleases);
 const poll = { timeout: deadlineMs, interval: 250 };
 /** The names of these rules make the second finding a victim of the first. */
 const rules = {
@@ -27,10 +21,10 @@ const rules = {
   'job-failed': { metric: 'test_fault', above: 0, text: 'job' },
 };
 
-it.skipIf(reason !== '').concurrent.for(senderReleases)(
-  `a cause and its victim are each sent once beside a sender of %s${reason}`,
+it.skipIf(skipReason !== '')(
+  `a cause and its victim are each sent once beside a sender of ${lastRelease}${skipReason}`,
   { timeout: 300_000 },
-  async (release, { expect, onTestFinished }) => {
+  async ({ expect, onTestFinished }) => {
     const network = await ProcessNetwork.open();
     const received: string[] = [];
     let accepted = ['old-1', 'new-1'];
@@ -51,7 +45,7 @@ it.skipIf(reason !== '').concurrent.for(senderReleases)(
     });
     const notify = { STARLING_NOTIFY: `http://127.0.0.1:${(webhook.address() as AddressInfo).port}` };
     const oldProgram = await network.prepare('old-1', [], { ...queueSettings(network, 'old-1'), ...notify });
-    const oldNode = network.run({ ...oldProgram, script: programsOf(release).node });
+    const oldNode = network.run({ ...oldProgram, script: released.node });
     const settings = {
       ...queueSettings(network, 'new-1'),
       ...notify,

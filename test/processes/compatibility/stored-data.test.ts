@@ -1,7 +1,7 @@
 /**
  * Today's programs open the files in `fixtures`, which needs no git history. The programs of the version that names a folder
  * wrote its files. The fixture of a release is never written again, and its keys belong to no network.
- * The gate opens the files of the oldest and the last release, and `--all` opens the files of every release.
+ * The gate opens the files of 0.1.0-beta, 0.1.0 and the last release, and `--all` opens the files of every release.
  */
 import { chmodSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -20,11 +20,12 @@ import { HostFolder } from '../../../services/cli/src/hosts/host-folder.js';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
 import { certificateFile, readSavedCertificate } from '../../../services/node/src/certificates/saved-certificate.js';
 import { StateFile } from '../../../services/network/src/storage/state-file.js';
+import { runsEverything } from '../../support/repetitions.js';
 import { ProcessNetwork } from '../integration/node-process.js';
 import { expectWhole, type Stored } from './data-directory.js';
 import { deadlineMs, getJson, queueSettings, today } from './programs.js';
-import { programsOf } from './released-build.js';
-import { isRunning, lastRelease, type Release, skipReason } from './releases.js';
+import { released } from './released-build.js';
+import { lastRelease, type Release, skipReason } from './releases.js';
 import { clockOption, type RunningNode, Site, type SiteFacts } from './site.js';
 import {
   declaredDataFiles,
@@ -48,7 +49,7 @@ interface OpenedFixture {
   readonly site: Site;
 }
 
-const versions = releasesWith('web-1').filter(isRunning);
+const versions = releasesWith('web-1').filter((version) => runsEverything || ['0.1.0', lastRelease].includes(version));
 const openedFixtures = new Map<Release, OpenedFixture>();
 const startedNodes = new Map<Release, RunningNode>();
 
@@ -255,15 +256,17 @@ describe.each(versions)("the files that %s wrote, once today's node runs,", (ver
     ).toEqual([]);
   });
 
-  const reason = skipReason(version);
-  // This test fails when today's programs write a file in a format that the release cannot read.
-  it.skipIf(reason !== '')(`still open in ${version} after today's programs have changed them${reason}`, async () => {
-    const released = programsOf(version);
-    node = await site.startNode(released, 'web-1');
-    await expectLastingData(opened, node, opened.facts.incarnation + 1);
-    const list = await site.starling(released, `invitations --dir operator --url ${node.url}`);
-    expect(list).toMatch(/\nweb-4 +revoked [^]*\nweb-5 +revoked /);
-    await site.starling(released, `revoke web-3 --dir operator --url ${node.url}`);
-    await site.starling(released, 'join web-5.invitation --dir web-5');
-  });
+  // This test fails when today's programs write a file in a format that the last release cannot read.
+  if (version !== lastRelease) return;
+  it.skipIf(skipReason !== '')(
+    `still open in ${version} after today's programs have changed them${skipReason}`,
+    async () => {
+      node = await site.startNode(released, 'web-1');
+      await expectLastingData(opened, node, opened.facts.incarnation + 1);
+      const list = await site.starling(released, `invitations --dir operator --url ${node.url}`);
+      expect(list).toMatch(/\nweb-4 +revoked [^]*\nweb-5 +revoked /);
+      await site.starling(released, `revoke web-3 --dir operator --url ${node.url}`);
+      await site.starling(released, 'join web-5.invitation --dir web-5');
+    },
+  );
 });

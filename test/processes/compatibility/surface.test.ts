@@ -8,8 +8,8 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { type NodeResponse, type NodesResponse, type NodeSummary, problems, schemas } from '@starling/contract';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { type NodesResponse, problems, schemas } from '@starling/contract';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import * as commands from '../../../services/cli/src/commands/index.js';
 import { exitCodes } from '../../../services/network/src/errors.js';
 import { type NodeProcess, ProcessNetwork } from '../integration/node-process.js';
@@ -212,80 +212,10 @@ it.skipIf(!isInHistory(lastRelease))(`the list has every entry that it had in ${
   expect(released.filter((entry) => entry !== '' && !listed.has(entry))).toEqual([]);
 });
 
-// The second node has the deprecated fields switched off.
-describe('what programs written against 0.1.0-alpha read', () => {
-  interface Message {
-    readonly type: string;
-    readonly nodes: readonly NodeSummary[];
-  }
-
-  const number = expect.any(Number) as number;
-  const poll = { timeout: deadlineMs, interval: 250 };
-  const exposition = async ({ program }: NodeProcess) =>
-    (await fetch(`http://127.0.0.1:${program.metricsPort}/metrics/network`)).text();
-
-  beforeAll(() =>
-    eventually(
-      'the values of the other node',
-      async () => (await node.node('second'))?.slowSampleTime,
-      deadlineMs,
-    ).then(() => undefined),
-  );
-
-  it.each(['/v1/self', '/v1/nodes/second'])('%s has the old keys, `verified` and `node.metrics`', async (path) => {
-    const read = async () => (await getJson<NodeResponse>(gateway.url + path)) as NodeResponse;
-    await expect.poll(async () => (await read()).node.values['process.cpu.utilization'], poll).toBeGreaterThan(0);
-    const { node, metrics } = await read();
-    expect(node.verified).toBe(true);
-    expect(node.values['system.memory.usage']).toBeGreaterThan(0);
-    expect(node.values['system.memory.usage']).toBe(node.values['system.memory.usage{system.memory.state="used"}']);
-    expect(node.metrics).toContainEqual({ name: 'system.memory.usage', unit: 'By', type: 'gauge' });
-    expect(Object.keys(node.values).filter((id) => metrics[id] === undefined)).toEqual([]);
-    expect(metrics['system.memory.usage']?.deprecated).toBe(true);
-    expect(metrics['system.memory.utilization']?.deprecated).toBeUndefined();
-  });
-
-  it('/v1/nodes and the stream have whole nodes', async () => {
-    const whole = { verified: true, hops: number, values: { 'system.memory.usage': number } };
-    expect((await getJson<NodesResponse>(`${gateway.url}/v1/nodes`))?.nodes).toMatchObject([whole, whole]);
-    const messages = await readStream<Message>(`${gateway.url}/v1/stream`);
-    expect(messages.find(({ type }) => type === 'snapshot')).toMatchObject({
-      nodes: [whole, whole],
-      counts: { failed: 0 },
-      details: { [await second.id()]: { equivocated: false, certificate: { binding: 'first-come' } } },
-    });
-    const arrivals = expect.arrayContaining([
-      { origin: await second.id(), via: await second.id(), hops: 1 },
-    ]) as unknown[];
-    const changes = async () =>
-      (await readStream<Message>(`${gateway.url}/v1/stream`)).find(({ type }) => type === 'changes');
-    await expect.poll(changes, poll).toMatchObject({ nodes: [whole, whole], arrivals, recordsMerged: 1 });
-  });
-
-  it('/metrics/network has starling_node_value with its old labels', async () => {
-    const labels = `metric="system.memory.usage",unit="By",node="${await second.id()}",name="second"`;
-    expect(await exposition(node)).toMatch(new RegExp(`^starling_node_value\\{${labels}\\} [1-9]\\d+$`, 'm'));
-  });
-
-  it('?from= selects the node that answers', async () => {
-    expect((await getJson<NodesResponse>(`${gateway.url}/v1/nodes?from=second`))?.asOf.name).toBe('second');
-  });
-
-  it.each(['deprecated=false', 'target=second'])('the fields are absent with ?%s', async (query) => {
-    const bodies = [
-      ...(await Promise.all(
-        ['self', 'nodes', 'nodes/first'].map((path) => getJson(`${gateway.url}/v1/${path}?${query}`)),
-      )),
-      await readStream(`${gateway.url}/v1/stream?${query}`),
-    ];
-    for (const body of bodies) {
-      expect(JSON.stringify(body)).toContain('system.memory.utilization');
-      expect(JSON.stringify(body)).not.toMatch(/"(?:verified|details|arrivals|process\.cpu\.utilization)"/);
-    }
-  });
-
-  it('the setting also removes starling_node_value', async () => {
-    expect(await exposition(second)).toContain('starling_node_up');
-    expect(await exposition(second)).not.toContain('starling_node_value');
-  });
+it('the setting and the parameter with which programs of 0.9.0 decline deprecated fields are still accepted', async () => {
+  // The second node runs with the setting.
+  const answer = await getJson<NodesResponse>(`${gateway.url}/v1/nodes?deprecated=false&target=second`);
+  expect(answer?.asOf.name).toBe('second');
+  const messages = await readStream(`${gateway.url}/v1/stream?deprecated=false`);
+  expect(messages.map(({ type }) => type)).toContain('snapshot');
 });

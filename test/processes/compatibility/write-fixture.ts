@@ -12,7 +12,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { saveCertificate } from '../../../services/node/src/certificates/saved-certificate.js';
 import { recordHour } from './data-directory.js';
 import { deadlineMs } from './programs.js';
-import { folderOf, type Programs, programsOf } from './released-build.js';
+import { type Programs, released, releaseFolder } from './released-build.js';
 import { lastRelease } from './releases.js';
 import { type RunningNode, type SeriesFact, Site, type SiteFacts } from './site.js';
 import { declaredDataFiles, filesIn, fixtures, packSeriesFiles, packSpareFiles } from './stored-files.js';
@@ -23,7 +23,7 @@ it(`${lastRelease} writes its fixture`, async () => {
   const fixture = join(fixtures, lastRelease);
   const message = `${fixture} exists, and the fixture of a release is never written again`;
   expect(existsSync(join(fixture, 'stored.json')), message).toBe(false);
-  const programs = programsOf(lastRelease);
+  const programs = released;
   const site = await Site.open(mkdtempSync(join(tmpdir(), 'starling-fixture-')), 0);
   onTestFinished(async () => {
     await site.close();
@@ -56,7 +56,7 @@ it(`${lastRelease} writes its fixture`, async () => {
  * the files that a node writes only in a cluster, or about the machine that runs this script.
  */
 function copyFrozenFiles(fixture: string): void {
-  const tests = join(folderOf(lastRelease), 'test');
+  const tests = join(releaseFolder, 'test');
   cpSync(join(tests, 'protocol', 'vectors', 'payloads.json'), join(fixture, 'payloads.json'));
   cpSync(join(tests, 'processes', 'compatibility', 'fixtures', 'samples'), join(fixture, 'samples'), {
     recursive: true,
@@ -139,7 +139,7 @@ async function askForSeries(site: Site, programs: Programs, time: string): Promi
 
 /** Only a pod writes `certificate.json`, so the function that writes the file is called here with the host's certificate. */
 async function saveRequestedCertificate(site: Site): Promise<void> {
-  const sources = join(folderOf(lastRelease), 'services', 'node', 'src');
+  const sources = join(releaseFolder, 'services', 'node', 'src');
   const module = (await import(join(sources, 'certificates', 'saved-certificate.ts'))) as {
     saveCertificate: typeof saveCertificate;
   };
