@@ -13,7 +13,7 @@ import { type HostAccess, knownHostsOf, renewRoot, replaceOnHosts, rootOf } from
 import { shortFingerprintOf } from '../hosts/root-steps.js';
 import { readChoices } from './choices.js';
 import { storeSettings } from './closed-ports.js';
-import { safeListenHost } from './page-exposure.js';
+import { safeListenHost } from '../hosts/page-exposure.js';
 import { assignEditorFiles, assignFiles, composeOwners } from './permissions.js';
 import { setUpHost } from './setup.js';
 

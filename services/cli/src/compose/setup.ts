@@ -24,7 +24,7 @@ import type { Variables } from '../hosts/settings-file.js';
 import { CommandError } from '../usage.js';
 import { type Choices, defaultAddress, defaultName } from './choices.js';
 import { closedPortSettings, hasClosedPorts, openPortsIfInvited, storeSettings } from './closed-ports.js';
-import { listensInPublic, safeListenHost } from './page-exposure.js';
+import { listensInPublic, safeListenHost } from '../hosts/page-exposure.js';
 
 type Print = (line: string) => void;
 
