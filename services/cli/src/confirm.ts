@@ -1,22 +1,23 @@
-import { createInterface } from 'node:readline/promises';
+import { writeFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
 import { CommandError } from './usage.js';
 
-/** Asks a person at a terminal whether to go on. A script is not asked. @throws CommandError */
-export async function confirm(
-  question: string,
-  input: NodeJS.ReadableStream & { readonly isTTY?: boolean },
-  output: NodeJS.WritableStream & { readonly isTTY?: boolean },
-): Promise<void> {
-  if (input.isTTY !== true || output.isTTY !== true) return;
-  // Readline redraws only the last line of a prompt.
-  const lastLineAt = question.lastIndexOf('\n') + 1;
-  output.write(question.slice(0, lastLineAt));
-  const terminal = createInterface({ input, output });
-  const closed = new Promise<string>((resolve) => terminal.once('close', () => resolve('')));
-  const answer = await Promise.race([
-    terminal.question(`${question.slice(lastLineAt)} [y/N] `).catch(() => ''),
-    closed,
-  ]);
-  terminal.close();
+/** Asks whether to go on if standard input is a terminal. A script without a terminal is not asked. @throws CommandError */
+export async function confirm(question: string): Promise<void> {
+  if (!process.stdin.isTTY) return;
+  writeToTerminal(`${question} [y/N] `);
+  const lines = createInterface({ input: process.stdin });
+  const answer = await new Promise<string>((resolve) => lines.once('line', resolve).once('close', () => resolve('')));
+  lines.close();
   if (!/^y(?:es)?$/i.test(answer.trim())) throw new CommandError('Nothing was changed.');
+}
+
+/** Both outputs of the command may lead to a file or a pipe, where nobody would see the text. */
+function writeToTerminal(text: string): void {
+  try {
+    writeFileSync('/dev/tty', text, { flag: 'r+' });
+  } catch {
+    // A process in a session of its own, as under `su -c`, cannot open /dev/tty.
+    process.stderr.write(text);
+  }
 }

@@ -23,7 +23,7 @@ export const forget = defineCommand({
       process.stderr.write(
         `No seed is a running member, so new hosts have no fixed place to join. Name new seeds: ${commandName()} seeds HOST,HOST\n`,
       );
-      await confirm(`Forget ${printable(node)} now?`, process.stdin, process.stderr);
+      await confirm(`Forget ${printable(node)} now?`);
     }
     printResult(
       json,

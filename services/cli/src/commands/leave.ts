@@ -32,7 +32,7 @@ export const leave = defineCommand({
     const cost = await findCost(host, name, (answer?.peers.length ?? 1) > 0);
     if (cost !== null) {
       process.stderr.write(`${cost}\n`);
-      await confirm('Leave now?', process.stdin, process.stderr);
+      await confirm('Leave now?');
     }
     const isRetired = await requestRetirement(dataDir);
     if (dir === undefined) for (const program of ['gateway', 'node'] as const) removeUnit(program);

@@ -74,7 +74,7 @@ export const replaceRoot = defineCommand({
       destination: host.destination ?? (sshUser === undefined ? undefined : `${sshUser}@${host.name}`),
     }));
     process.stderr.write(describePlan({ ...plan, hosts }, network.api !== null));
-    await confirm(`Replace the root in ${folder.path}? This cannot be undone.`, process.stdin, process.stderr);
+    await confirm(`Replace the root in ${folder.path}? This cannot be undone.`);
     await makeRoot();
     await dismiss(network, plan.dismissed);
     const fingerprint = shortFingerprintOf(rootOf(folder));

@@ -73,7 +73,7 @@ export const revoke = defineCommand({
     const nowMs = Date.now();
     const added = targets.filter((target) => !isCoveredBy(own, target)).map((target) => ({ ...target, atMs: nowMs }));
     const expelled = added.filter((target) => !isCoveredBy(revoked, target));
-    if (expelled.length > 0) await confirm(questionAbout(expelled, nodes), process.stdin, process.stderr);
+    if (expelled.length > 0) await confirm(questionAbout(expelled, nodes));
     const wanted = mergeRevocations(own, added);
     const foreign = revoked.filter((revocation) => !isCoveredBy(wanted, revocation));
     // Read first: the answering node may drop a silence that other nodes keep.

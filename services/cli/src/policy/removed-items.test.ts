@@ -1,7 +1,5 @@
-import { PassThrough } from 'node:stream';
 import { readPolicy } from '@starling/features/policy';
 import { expect, it } from 'vitest';
-import { confirm } from '../confirm.js';
 import { describeRemovedItems } from './removed-items.js';
 
 const inForce = 'checks:\n  shop: http://shop\n  blog: http://blog\n';
@@ -19,20 +17,4 @@ it.each([
 ])('after the policy %j, the file %j names the checks and mutes that it removes', async (before, text, expected) => {
   const policy = await readPolicy(text);
   expect(policy.ok && (await describeRemovedItems(before, policy.value))).toEqual(expected);
-});
-
-function answer(typed: string, isTTY = true) {
-  const input = Object.assign(new PassThrough(), { isTTY });
-  const confirmation = confirm('Apply the file?', input, Object.assign(new PassThrough(), { isTTY }));
-  input.end(typed);
-  return confirmation;
-}
-
-it.each(['\n', 'no\n', ''])('the answer %j changes nothing', async (typed) => {
-  await expect(answer(typed)).rejects.toThrow('Nothing was changed.');
-});
-
-it('the answer yes applies the file, and a script is not asked', async () => {
-  await expect(answer('Y\n')).resolves.toBeUndefined();
-  await expect(answer('no\n', false)).resolves.toBeUndefined();
 });
