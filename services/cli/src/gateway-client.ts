@@ -14,10 +14,12 @@ import {
 import type { Dispatcher, RequestInit } from 'undici';
 import { sendControlRequest } from './cluster/control.js';
 import { clusterPaths } from './cluster/cluster-paths.js';
-import { composeGateway, containerUrl, openHostFolder } from './hosts/container.js';
+import { composeFolder, composeGateway, containerUrl, openHostFolder } from './hosts/container.js';
 import { HostFolder } from './hosts/host-folder.js';
 import { requestLocalNode } from './hosts/local-node.js';
 import { OperatorFolder } from './hosts/operator-folder.js';
+import { readRemoteToken } from './hosts/ssh.js';
+import { tokenOfHost } from './hosts/token.js';
 import { openTunnel } from './hosts/tunnel.js';
 import { commandName } from './installation.js';
 import { credentialHeaders, describeProxyAnswer, type HttpAnswer, rememberLogin } from './proxy-login.js';
@@ -136,7 +138,7 @@ export async function fetchFrom<T>(
 ): Promise<T> {
   if (isHostFolder(url) && /[?&]target=/.test(path))
     throw new UsageError('--from needs a gateway: name one with --url.');
-  const headers: Record<string, string> = isHostFolder(url) ? {} : credentialHeaders(url, gatewaysByUrl.get(url));
+  const headers: Record<string, string> = isHostFolder(url) ? {} : credentialHeaders(url, credentialsOf(url));
   if (method === 'POST') headers[personHeader] = formatPerson({ source: 'command', name: userName() });
   const tunnel = await tunnelTo(url);
   const hasLogin = headers['authorization']?.startsWith('Basic ') === true;
@@ -166,6 +168,7 @@ export async function fetchFrom<T>(
     const place = destination === undefined ? url : `${url} on ${destination}`;
     throw new CommandError(`${place} does not answer: ${reason}. ${advice}`);
   }
+  if (response.status === 401 && (await learnRemoteToken(url))) return fetchFrom(url, path, schema, method);
   const answer = parseJson(text);
   if (response.ok && compileValidator(schema)(answer)) return answer as T;
   if (!response.ok && compileValidator(schemas.problemDetails)(answer)) throw errorOf(answer as Problem);
@@ -173,6 +176,23 @@ export async function fetchFrom<T>(
     (isHostFolder(url) ? null : describeProxyAnswer(url, response, hasLogin)) ??
       `${url}${path} is not the API of a Starling gateway (status ${response.status}). Check the address in --url.`,
   );
+}
+
+/** Returns the saved credentials of a gateway. The gateway of this host gets the host's token if none is saved. */
+function credentialsOf(url: string): SavedGateway {
+  const saved = gatewaysByUrl.get(url) ?? { url };
+  if ((saved.token ?? saved.ssh) !== undefined) return saved;
+  const host = new HostFolder(process.env['STARLING_IMAGE'] === undefined ? undefined : composeFolder);
+  return { ...saved, token: tokenOfHost(host, url) };
+}
+
+/** Reads the token through SSH if `connect --ssh` has stored none. Returns true if the gateway now has a token to try. */
+async function learnRemoteToken(url: string): Promise<boolean> {
+  const saved = gatewaysByUrl.get(url);
+  if (saved?.ssh === undefined || saved.token !== undefined) return false;
+  const token = await readRemoteToken(saved.ssh);
+  useGateway({ ...saved, token });
+  return token !== undefined;
 }
 
 /**

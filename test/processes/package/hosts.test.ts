@@ -115,11 +115,28 @@ describe.skipIf(!canRun)('Hosts under systemd', () => {
     await untilAlive('web-1', hosts);
   });
 
-  it('expel a host through the page, and tell it why it cannot join again', async () => {
-    await machines.run('laptop', 'ssh -fN -L 8080:127.0.0.1:8080 web-1 >/dev/null 2>&1');
-    expect(await machines.run('laptop', 'starling revoke web-3 --url http://127.0.0.1:8080')).toMatch(
-      /applied by 2 of 2\n$/,
+  it('let commands read the token themselves, and nobody read without the token', async () => {
+    const listSilences = 'starling silence list --url http://127.0.0.1:8080 --from web-2';
+    expect(await machines.run('web-1', listSilences)).toBe('Nothing is silenced.\n');
+    const asStranger = await machines.try(
+      'web-1',
+      `HOME=/ setpriv --reuid 4000 --regid 4000 --clear-groups ${listSilences}`,
     );
+    expect(asStranger).toMatchObject({ code: 1, stderr: expect.stringContaining('needs its token') });
+    const saved = JSON.stringify({ url: 'http://127.0.0.1:8080', ssh: 'root@web-1' });
+    await machines.run('laptop', `echo '${saved}' >.config/starling/gateway.json`);
+    expect(await machines.run('laptop', 'starling silence list')).toBe('Nothing is silenced.\n');
+  });
+
+  it('close the port of the web UI when its address becomes the loopback address', async () => {
+    const listening = () => machines.run('web-1', "ss -Hltn 'sport = 8080'");
+    expect(await listening()).toContain('0.0.0.0:8080');
+    await machines.run('laptop', 'starling page http://127.0.0.1:8080');
+    await expect.poll(listening, { timeout: deadlineMs }).toContain('127.0.0.1:8080');
+  });
+
+  it('expel a host through the page, and tell it why it cannot join again', async () => {
+    expect(await machines.run('laptop', 'starling revoke web-3')).toMatch(/applied by 2 of 2\n$/);
     await untilAlive('web-2', ['web-1', 'web-2']);
     const { code, stdout } = await machines.try('laptop', 'starling invite web-3 --ssh web-3');
     expect([code, stdout]).toEqual([3, expect.stringContaining('revoked')]);
@@ -156,10 +173,7 @@ describe.skipIf(!canRun)('Hosts under systemd', () => {
   ])('keep their identities and their policy when %s', async (_, command) => {
     const readIds = async () => (await untilAlive('web-1', hosts)).nodes.map(({ id }) => id).sort();
     const readRoot = async () => (await machines.run('laptop', 'cat .config/starling/ca.crt')).trim();
-    await machines.run(
-      'laptop',
-      `echo 'mutes: { kept: { rule: io-pressure } }' | starling apply - --url http://127.0.0.1:8080`,
-    );
+    await machines.run('laptop', `echo 'mutes: { kept: { rule: io-pressure } }' | starling apply -`);
     const ids = await readIds();
     const oldRoot = await readRoot();
     await machines.run('laptop', command);

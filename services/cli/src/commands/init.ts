@@ -227,10 +227,7 @@ function describeLinks(folder: OperatorFolder): string {
   const { settings, defaultPageUrl } = folder.network();
   const typed = settings?.[pageUrlVariable];
   if (typed !== undefined) return describePageUrl(typed);
-  if (defaultPageUrl !== undefined) return `Links: ${defaultPageUrl}`;
-  return folder.invitations().some(({ pageKey }) => pageKey !== null)
-    ? `Links: none. To get them in messages: ${commandName()} page ADDRESS`
-    : 'Links: to the first host that you invite with --ssh and --page.';
+  return `Links: ${defaultPageUrl ?? 'to the first host that you invite with --ssh and --page.'}`;
 }
 
 /** `init` changes no host, so the lines say which hosts get the receivers, and which hosts keep their old receivers. */

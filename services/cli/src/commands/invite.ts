@@ -35,7 +35,7 @@ export const invite = defineCommand({
   flags: {
     ssh: { value: 'destination', help: 'join the host through ssh, such as root@web-1 or ssh://admin@web-1:2222' },
     page: {
-      help: 'also serve the web UI on this host; with --ssh, the first such host opens its port 8080 for the links in messages',
+      help: 'also serve the web UI on this host; with --ssh, the first such host opens its port 8080 if it has only private addresses',
     },
     labels: { value: 'labels', list: true, help: 'labels of the host, such as zone=a,rack=7' },
     notify: {
@@ -95,9 +95,10 @@ export const invite = defineCommand({
       );
       return commandExitCodes.done;
     }
-    const [nodeKey = Buffer.alloc(0), pageKey = null] = await requestKeys(ssh, hasPage);
+    const { keys, addresses } = await requestKeys(ssh, hasPage);
+    const [nodeKey = Buffer.alloc(0), pageKey = null] = keys;
     const wasSender = invitedSenders(folder, Date.now()).includes(name);
-    const ownPageUrl = page ? await proposePageUrl(folder, ssh) : undefined;
+    const ownPageUrl = page ? await proposePageUrl(folder, ssh, addresses) : undefined;
     const route = { sshHost: hostOfDestination(ssh), sshDestination: ssh };
     const invitation = await folder.invite({ ...order, ...route, ownPageUrl, nodeKey, pageKey });
     const output = json ? process.stderr : process.stdout;

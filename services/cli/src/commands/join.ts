@@ -6,11 +6,12 @@ import { decodeText, readBoolean } from '@starling/runtime';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
 import { isFileError } from '../files.js';
+import { ownAddresses } from '../hosts/addresses.js';
 import { applyHostChange, parseHostChange } from '../hosts/host-change.js';
 import { HostFolder, systemDataFolder, systemMetricsFolder } from '../hosts/host-folder.js';
 import { type CheckedInvitation, checkInvitation, installInvitation, prepareKey } from '../hosts/install.js';
 import { type Invitation, typedLabelsError, maxInvitationBytes, parseInvitation } from '../hosts/invitation.js';
-import { pageUrlOf } from '../hosts/page-address.js';
+import { openPortOf, pageUrlOf } from '../hosts/page-address.js';
 import { applyRootStep, operatorKeysOf, parseRootStep } from '../hosts/root-steps.js';
 import { installedWords } from '../hosts/ssh.js';
 import {
@@ -110,7 +111,7 @@ async function joinSystem(host: HostFolder, invitation: CheckedInvitation, print
     checkUnit('gateway');
     const { STARLING_GATEWAY_LISTEN: address = '127.0.0.1:8080', STARLING_GATEWAY_TARGETS: targets = '' } =
       host.settings('gateway');
-    const port = /^(?:0\.0\.0\.0|\[::\]):(\d+)$/.exec(address)?.[1];
+    const port = openPortOf(address);
     const place =
       port === undefined
         ? `http://${address} on ${invitation.name}`
@@ -156,7 +157,10 @@ function printNewKeys(host: HostFolder, programs: string, isSystem: boolean): nu
     throw new UsageError('--make-keys takes node or node,gateway.');
   if (isSystem) requireSystemd('join');
   process.stdout.write(`key ${prepareKey(host, 'node')}\n`);
-  if (programs !== 'node') process.stdout.write(`key ${prepareKey(host, 'gateway')}\n`);
+  if (programs === 'node') return commandExitCodes.done;
+  process.stdout.write(`key ${prepareKey(host, 'gateway')}\n`);
+  // `invite` chooses the default address of the web UI by these addresses.
+  for (const address of ownAddresses()) process.stdout.write(`address ${address}\n`);
   return commandExitCodes.done;
 }
 

@@ -4,7 +4,7 @@ import { defineCommand } from '../command.js';
 import { gatewayFlags } from '../gateway-client.js';
 import { changeHosts, describeUnchanged, sshUserFlag } from '../hosts/host-change.js';
 import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
-import { isServedDirectly, pageUrlVariable, readPageFlag } from '../hosts/page-address.js';
+import { isLoopbackUrl, isServedDirectly, pageUrlVariable, readPageFlag } from '../hosts/page-address.js';
 import { announcePage } from '../hosts/page-entry.js';
 import { jsonFlag, printResult } from '../terminal.js';
 import { commandExitCodes } from '../usage.js';
@@ -28,9 +28,7 @@ export const pageCommand = defineCommand({
     const outcome = await changeHosts(pageHosts, { cluster: network.cluster, pageUrl }, sshUser);
     const lines = [
       `Messages now link to ${pageUrl}`,
-      isServedDirectly(pageUrl)
-        ? 'That address has no TLS, so use it only in a private network. To move a port that is open already, edit STARLING_GATEWAY_LISTEN.'
-        : 'Point a reverse proxy or a tunnel at the gateway of a host with --page. A port that is open without TLS stays open: to close it, delete STARLING_GATEWAY_LISTEN from gateway.env, and restart the gateway.',
+      describeRoute(pageUrl),
       ...describeUnchanged(outcome, 'invite such a host again with --page, so that its gateway accepts the address'),
     ];
     // Scripts for release 0.9.0 may read `oldSenders`.
@@ -38,3 +36,11 @@ export const pageCommand = defineCommand({
     return outcome.unchanged.length === 0 ? commandExitCodes.done : commandExitCodes.unhealthy;
   },
 });
+
+function describeRoute(pageUrl: string): string {
+  if (isServedDirectly(pageUrl))
+    return 'That address has no TLS, so use it only in a private network. A gateway whose gateway.env has STARLING_GATEWAY_LISTEN keeps that address.';
+  if (isLoopbackUrl(pageUrl))
+    return 'A gateway that listened on all addresses now listens only on the loopback address. Reach it with "ssh -L".';
+  return 'Point a reverse proxy or a tunnel at the gateway of a host with --page. A port that is open without TLS stays open: to close it, delete STARLING_GATEWAY_LISTEN from gateway.env, and restart the gateway.';
+}

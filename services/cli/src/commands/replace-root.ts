@@ -6,7 +6,7 @@ import { defineCommand } from '../command.js';
 import { confirm } from '../confirm.js';
 import { gatewayFlags } from '../gateway-client.js';
 import { sshUserFlag } from '../hosts/host-change.js';
-import { networkSettingsError } from '../hosts/invitation.js';
+import { networkSettingsError, newNetworkSettings } from '../hosts/invitation.js';
 import type { KeyedNode } from '../hosts/members.js';
 import { oldRootFile, OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
 import {
@@ -119,7 +119,7 @@ function planNewFolder(
   const seeds = readSeedsFlag(typedSeeds);
   const error = networkSettingsError({ cluster, seeds, operatorKeys: [] });
   if (error !== null) throw new UsageError(`Cannot create the folder: ${error}.`);
-  return () => folder.create(cluster, seeds);
+  return () => folder.create(cluster, seeds, newNetworkSettings);
 }
 
 /** Runs while the network still hears these nodes, so that no sender reports them later. */
@@ -141,7 +141,7 @@ function describeLeftOut(names: readonly string[], fingerprint: string): string 
 function sshAccess(isJson: boolean): HostAccess {
   return {
     sendStep: sendRootStep,
-    requestKeys,
+    requestKeys: async (destination, hasPage) => (await requestKeys(destination, hasPage)).keys,
     join: (destination, invitation) => joinRemotely(destination, invitation, isJson ? process.stderr : process.stdout),
     waitForTrust: async () => {
       linePrinter(isJson)(`Waiting ${trustDelayMs / 1_000} s until all nodes trust the new root.`);

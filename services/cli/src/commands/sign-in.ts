@@ -1,5 +1,4 @@
 /** `starling sign-in`: prints a link that signs a browser in, and its QR code for a phone. */
-import { existsSync } from 'node:fs';
 import { paths, schemas, type SignInTicket } from '@starling/contract';
 import { defineCommand } from '../command.js';
 import { fetchFrom, gatewayFlags, gatewayUrl, isHostFolder, useGateway, userName } from '../gateway-client.js';
@@ -7,10 +6,10 @@ import { composeFolder } from '../hosts/container.js';
 import { ownAddresses } from '../hosts/addresses.js';
 import { HostFolder } from '../hosts/host-folder.js';
 import { OperatorFolder } from '../hosts/operator-folder.js';
-import { pageUrlOf, pageUrlVariable, readPageFlag } from '../hosts/page-address.js';
+import { isLoopbackUrl, pageUrlOf, pageUrlVariable, readPageFlag } from '../hosts/page-address.js';
 import { hostOfDestination } from '../hosts/seeds.js';
+import { gatewayOfHost } from '../hosts/token.js';
 import { commandName } from '../installation.js';
-import { readSecretFile, tokenPattern } from '../proxy-login.js';
 import { readSavedGateway } from '../saved-gateway.js';
 import { jsonFlag, printResult } from '../terminal.js';
 import { CommandError, commandExitCodes } from '../usage.js';
@@ -60,7 +59,7 @@ function knownPageUrl(folder: OperatorFolder, host: HostFolder | null): string |
   const ofContainer = process.env[pageUrlVariable] || new HostFolder(composeFolder).variables('node')[pageUrlVariable];
   if (ofContainer) return ofContainer;
   const pageUrl = host?.variables('node')[pageUrlVariable] || (folder.exists ? pageUrlOf(folder.network()) : undefined);
-  if (pageUrl === undefined || !URL.canParse(pageUrl)) return pageUrl;
+  if (pageUrl === undefined || !URL.canParse(pageUrl) || isLoopbackUrl(pageUrl)) return pageUrl;
   const { hostname } = new URL(pageUrl);
   const isNamed = (name: string): boolean => `${hostname}.`.startsWith(`${name.toLowerCase()}.`);
   if (host === null) {
@@ -68,8 +67,7 @@ function knownPageUrl(folder: OperatorFolder, host: HostFolder | null): string |
     const { url = '', ssh } = readSavedGateway(folder) ?? {};
     if (pageHosts.length <= 1 || (ssh === undefined ? `${url}/` === pageUrl : isNamed(hostOfDestination(ssh))))
       return pageUrl;
-  } else if ([host.variables('node')['STARLING_NAME'] ?? '', 'localhost', '127.0.0.1', ...ownAddresses()].some(isNamed))
-    return pageUrl;
+  } else if ([host.variables('node')['STARLING_NAME'] ?? '', ...ownAddresses()].some(isNamed)) return pageUrl;
   throw new CommandError(
     `${pageUrl} may belong to another gateway than this one. Name the address of this gateway with --page-url.`,
   );
@@ -77,14 +75,12 @@ function knownPageUrl(folder: OperatorFolder, host: HostFolder | null): string |
 
 /** Returns the URL of the gateway of this host, and registers its token. @throws CommandError */
 function useGatewayOf(host: HostFolder): string {
-  const settings = host.has('gateway') ? host.settings('gateway') : {};
-  const { STARLING_GATEWAY_LISTEN: listen = '127.0.0.1:8080', STARLING_GATEWAY_TOKEN_FILE: tokenFile } = settings;
-  if (tokenFile === undefined || !existsSync(tokenFile))
+  const gateway = gatewayOfHost(host);
+  if (gateway === null)
     throw new CommandError(
-      `This host has no web UI with a token. Run this command on a host with --page, or after "${commandName()} connect".`,
+      `This host has no web UI whose token you may read. Run this command as root on a host with --page, or after "${commandName()} connect".`,
     );
-  const url = `http://${listen.replace(/^(?:0\.0\.0\.0|\[::\]):/, '127.0.0.1:')}`;
-  return useGateway({ url, token: readSecretFile('The token', tokenFile, tokenPattern, 'the token') });
+  return useGateway(gateway);
 }
 
 /** The library draws the light modules, so a terminal gets white on black whatever its theme is. */

@@ -56,7 +56,6 @@ it('the first start creates a network, and a start without variables changes not
     { STARLING_NOTIFY: notify, STARLING_SEEDS: '', STARLING_NOTIFY_PAGE_URL: 'http://nas.example:9743/' },
     {
       STARLING_GATEWAY_LISTEN: '0.0.0.0:9743',
-      STARLING_GATEWAY_TOKEN_SCOPE: 'all',
       STARLING_GATEWAY_ALLOWED_HOSTS: 'nas.example',
     },
   ]);
@@ -127,7 +126,7 @@ it('a host with a public address opens its web UI if it is asked to, and then ke
   expect(page.variables('gateway')['STARLING_GATEWAY_LISTEN']).toMatch(/^(?:0\.0\.0\.0|\[::\]):9743$/);
 });
 
-it('an upgrade keeps the open ports and the example topic of 0.5.0, and says how to change each', async () => {
+it('a volume of release 0.5.0 keeps its open ports and its example topic, and the setup says how to change each', async () => {
   const { host, page, up } = volumes(rented);
   await up({ STARLING_ADDRESS: '203.0.113.5' });
   rmSync(host.file('automatic-page'));

@@ -3,7 +3,6 @@
  * network, as `init`, `invite --page` and `join` would. Every start then stores the choices that the user has given.
  */
 import { existsSync, rmSync } from 'node:fs';
-import { isLoopbackName } from '@starling/contract';
 import { formatHostPort } from '@starling/runtime';
 import { writeFileAtomically } from '../files.js';
 import { ownAddresses, seedTargetsOf } from '../hosts/addresses.js';
@@ -13,7 +12,8 @@ import { checkInvitation, installInvitation, UnknownRootError } from '../hosts/i
 import { type Invitation, newNetworkSettings } from '../hosts/invitation.js';
 import { makeLeafKey, publicKeyInfoOf } from '../hosts/keys.js';
 import type { OperatorFolder } from '../hosts/operator-folder.js';
-import { gatewaySettingsFor, isServedDirectly, pageUrlVariable } from '../hosts/page-address.js';
+import { gatewaySettingsFor, isLoopbackUrl, isServedDirectly, pageUrlVariable } from '../hosts/page-address.js';
+import { listensInPublic, safeListenHost } from '../hosts/page-exposure.js';
 import {
   describeUnusableAddresses,
   receiverNames,
@@ -24,7 +24,6 @@ import type { Variables } from '../hosts/settings-file.js';
 import { CommandError } from '../usage.js';
 import { type Choices, defaultAddress, defaultName } from './choices.js';
 import { closedPortSettings, hasClosedPorts, openPortsIfInvited, storeSettings } from './closed-ports.js';
-import { listensInPublic, safeListenHost } from '../hosts/page-exposure.js';
 
 type Print = (line: string) => void;
 
@@ -36,7 +35,7 @@ const signInAdvice = 'To sign in, run: docker compose exec ui starling sign-in';
 const tunnelAdvice = `To reach it, run: ssh -L ${pagePort}:127.0.0.1:${pagePort} HOST`;
 /**
  * While this file exists, each start chooses a safe address for the web UI. The file is absent once the user has chosen a
- * URL, and on hosts from before release 0.6.0, which keep their address.
+ * URL. A volume from before release 0.6.0 lacks the file too, and its stored URL may be such a choice.
  */
 const automaticPageFile = 'automatic-page';
 
@@ -140,7 +139,6 @@ async function createNetwork(
   writeFileAtomically(host.file(automaticPageFile), '', 0o644);
   storeSettings(host, 'gateway', {
     STARLING_GATEWAY_LISTEN: `127.0.0.1:${pagePort}`,
-    STARLING_GATEWAY_TOKEN_SCOPE: 'all',
     STARLING_METRICS_LISTEN: `127.0.0.1:${pageMetricsPort}`,
   });
 }
@@ -192,14 +190,13 @@ function derivedPageUrl(host: HostFolder, operator: OperatorFolder, address: str
 
 /** The gateway moves to the port of the address. Behind a reverse proxy, the first host closes its port to other machines. */
 function pageSettingsFor(pageUrl: string, host: HostFolder, isFirstHost: boolean): Variables {
-  const { protocol, hostname, port } = new URL(pageUrl);
-  const isLocal = protocol === 'http:' && port !== '' && isLoopbackName(hostname.replaceAll(/[[\]]/g, ''));
+  const { protocol, port } = new URL(pageUrl);
+  const isLocal = protocol === 'http:' && port !== '' && isLoopbackUrl(pageUrl);
   return {
     ...gatewaySettingsFor(pageUrl, host.variables('gateway'), false),
     ...(isFirstHost && { STARLING_GATEWAY_LISTEN: `127.0.0.1:${pagePort}` }),
     ...(isLocal && { STARLING_GATEWAY_LISTEN: `127.0.0.1:${port}` }),
     ...(isServedDirectly(pageUrl) && { STARLING_GATEWAY_LISTEN: listenAddressAt(Number(port)) }),
-    STARLING_GATEWAY_TOKEN_SCOPE: 'all',
   };
 }
 

@@ -1,7 +1,7 @@
 /** Lets the commands ask the program beside them when they run in one of the images, as with `kubectl exec`. */
-import { accessSync, constants } from 'node:fs';
 import { join } from 'node:path';
 import { readTextFile } from '@starling/runtime';
+import { isReadable } from '../files.js';
 import type { SavedGateway } from '../saved-gateway.js';
 import { CommandError } from '../usage.js';
 import { type ClientCertificate, HostFolder, type HostProgram } from './host-folder.js';
@@ -46,15 +46,6 @@ export function containerUrl(
 
 function localUrlOf(listen: string | undefined): string {
   return `http://${(listen || '127.0.0.1:8080').replace(/^0\.0\.0\.0:/, '127.0.0.1:').replace(/^\[::\]:/, '[::1]:')}`;
-}
-
-function isReadable(path: string): boolean {
-  try {
-    accessSync(path, constants.R_OK);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 export function openHostFolder(path: string, environment: Environment = process.env): HostFolder {

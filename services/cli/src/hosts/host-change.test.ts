@@ -1,6 +1,8 @@
 /** `invite --ssh --page`, `page`, `receivers`, `sign-in` and `sign-out`, with a script in place of ssh that keeps its input. */
+import dns from 'node:dns/promises';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { syncBuiltinESMExports } from 'node:module';
+import os, { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pageAddressCodec, pageKind } from '@starling/features';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -9,13 +11,29 @@ import { serveForTest } from '../../../../test/support/receiver-imitations.js';
 import { readSavedGateway, saveGateway } from '../saved-gateway.js';
 import { applyHostChange, parseHostChange } from './host-change.js';
 import { HostFolder } from './host-folder.js';
-import { prepareKey } from './install.js';
+import { makeInvitation } from './keyed-invitation.js';
 import { OperatorFolder } from './operator-folder.js';
 import { installedWords } from './ssh.js';
+import { tokenOfHost } from './token.js';
 
 const secretTopic = 'ntfy:https://ntfy.sh/new-secret';
 
+/** Gives the invited hosts these interface addresses. Their names lead to `resolved`, or to no address if it is null. */
+function placeHosts(addresses: readonly string[], resolved: string | null): void {
+  const interfaces = addresses.map((address) => ({ address, internal: false }) as os.NetworkInterfaceInfo);
+  vi.spyOn(os, 'networkInterfaces').mockReturnValue({ eth0: interfaces });
+  const lookup = vi.spyOn(dns, 'lookup');
+  if (resolved === null) lookup.mockRejectedValue(new Error('ENOTFOUND'));
+  else lookup.mockResolvedValue({ address: resolved, family: 4 });
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    vi.restoreAllMocks();
+    syncBuiltinESMExports();
+  });
+}
+
 async function setUp(...initFlags: string[]) {
+  placeHosts(['192.168.1.5', '2001:db8::5'], '192.168.1.5');
   const scratch = mkdtempSync(join(tmpdir(), 'starling-change-'));
   onTestFinished(() => rmSync(scratch, { recursive: true }));
   mkdirSync(join(scratch, 'bin'));
@@ -36,8 +54,9 @@ async function setUp(...initFlags: string[]) {
   await operator('init', '--seeds', 'web-1', ...initFlags);
   const invite = async (name: string, ...flags: string[]) => {
     const host = new HostFolder(join(scratch, name));
-    const programs = flags.includes('--page') ? (['node', 'gateway'] as const) : (['node'] as const);
-    writeFileSync(join(scratch, 'keys'), programs.map((program) => `key ${prepareKey(host, program)}\n`).join(''));
+    const programs = flags.includes('--page') ? 'node,gateway' : 'node';
+    const keys = await runInProcess(['join', '--make-keys', programs, '--dir', host.path]);
+    writeFileSync(join(scratch, 'keys'), keys.stdout);
     const result = await operator('invite', name, '--ssh', `root@${name}`, ...flags);
     await runInProcess(['join', join(scratch, `${name}.input`), '--dir', host.path]);
     return { ...result, host };
@@ -59,10 +78,10 @@ it('the first host with the web UI gives all hosts their links, and only its por
 
   for (const { host } of [first, second])
     expect(host.variables('node')['STARLING_NOTIFY_PAGE_URL']).toBe('http://web-1.lan:8080/');
-  expect(first.host.variables('gateway')).toMatchObject({
+  expect(first.host.variables('gateway')).toEqual({
+    STARLING_CLUSTER: 'starling',
     STARLING_GATEWAY_ALLOWED_HOSTS: 'web-1.lan',
-    STARLING_GATEWAY_LISTEN: expect.stringMatching(/^(?:0\.0\.0\.0|\[::\]):8080$/),
-    STARLING_GATEWAY_TOKEN_SCOPE: 'remote',
+    STARLING_GATEWAY_LISTEN: '0.0.0.0:8080',
   });
   expect(second.host.variables('gateway')).not.toHaveProperty('STARLING_GATEWAY_LISTEN');
   expect(readSavedGateway(folder)).toMatchObject({ ssh: 'root@web-1', token: 'correct-horse-battery' });
@@ -73,10 +92,57 @@ it('the first host with the web UI gives all hosts their links, and only its por
   expect(await operator('sign-in')).toMatchObject({ stdout: '', stderr: expect.stringContaining('--page-url') });
 });
 
-it('a web UI that an earlier invitation has kept on the loopback address stays there', async () => {
+it.each([
+  ['has a public address', ['203.0.113.5'], '203.0.113.5'],
+  ['has a public address beside a private one', ['203.0.113.5', '100.64.0.5'], '100.64.0.5'],
+  ['is behind the public address of a cloud', ['10.0.0.5'], '203.0.113.5'],
+  ['has a name that only ssh knows', ['10.0.0.5'], null],
+  ['names no address, as release 0.9.0 does', [], '10.0.0.5'],
+])('the web UI of a host that %s stays on the loopback address', async (_, addresses, resolved) => {
+  const { folder, invite } = await setUp();
+  placeHosts(addresses, resolved);
+  const { host, stdout } = await invite('web-1', '--page');
+  expect(host.variables('gateway')).toEqual({ STARLING_CLUSTER: 'starling' });
+  expect(host.variables('node')['STARLING_NOTIFY_PAGE_URL']).toBe('http://127.0.0.1:8080/');
+  expect(stdout).toContain('ssh -L 8080:127.0.0.1:8080 root@web-1');
+  expect(readSavedGateway(folder)).toMatchObject({ ssh: 'root@web-1', token: 'correct-horse-battery' });
+});
+
+it('a host with a public address opens no port for the default address in an invitation of release 0.9.0', async () => {
+  const { folder } = await setUp();
+  placeHosts(['203.0.113.5'], '203.0.113.5');
+  const order = { name: 'web-1', labels: '', days: 1, ownPageUrl: 'http://web-1.example:8080/' };
+  writeFileSync(folder.file('invitation'), await makeInvitation(folder, order, true));
+  const host = new HostFolder(folder.file('host'));
+  await runInProcess(['join', folder.file('invitation'), '--dir', host.path]);
+  expect(host.variables('gateway')).toEqual({ STARLING_CLUSTER: 'starling' });
+});
+
+it('an earlier invitation does not change where the web UI listens', async () => {
   const { operator, invite } = await setUp();
   await operator('invite', 'web-1', '--page');
-  expect((await invite('web-1', '--page')).host.variables('gateway')).not.toHaveProperty('STARLING_GATEWAY_LISTEN');
+  expect((await invite('web-1', '--page')).host.variables('gateway')['STARLING_GATEWAY_LISTEN']).toBe('0.0.0.0:8080');
+});
+
+it('a loopback address of the web UI closes the open port', async () => {
+  const { host } = await (await setUp()).invite('web-1', '--page');
+  applyHostChange(host, { name: 'web-1', cluster: 'starling', pageUrl: 'http://127.0.0.1:8080/' });
+  expect(host.variables('gateway')['STARLING_GATEWAY_LISTEN']).toBe('127.0.0.1:8080');
+});
+
+it('a gateway without a token gets a token together with a public address', async () => {
+  const { host } = await (await setUp()).invite('web-1', '--page');
+  rmSync(host.tokenFile);
+  applyHostChange(host, { name: 'web-1', cluster: 'starling', pageUrl: 'https://monitor.example.org/' });
+  expect(readFileSync(host.tokenFile, 'utf8')).toMatch(/^\S{32}\n$/);
+  expect(statSync(host.tokenFile).mode & 0o777).toBe(0o600);
+});
+
+it('only the gateway of a host gets the token of that host', async () => {
+  const { host } = await (await setUp()).invite('web-1', '--page');
+  const token = readFileSync(host.tokenFile, 'utf8').trim();
+  const urls = ['http://127.0.0.1:8080', 'http://localhost:8080', 'http://127.0.0.1:8081', 'http://web-2:8080'];
+  expect(urls.map((url) => tokenOfHost(host, url))).toEqual([token, token, undefined, undefined]);
 });
 
 it('page signs the new address, retires the old one, and the gateway and the sign-in link follow', async () => {
@@ -104,7 +170,6 @@ it('page signs the new address, retires the old one, and the gateway and the sig
   expect(deliver('web-1')).toEqual(['node', 'gateway']);
   expect(host.variables('gateway')).toMatchObject({
     STARLING_GATEWAY_ALLOWED_HOSTS: 'web-1.lan,monitor.example.org',
-    STARLING_GATEWAY_TOKEN_SCOPE: 'all',
   });
   expect((await operator('sign-in', '--name', 'Kim Ü')).stdout).toMatch(
     /▀.*\nhttps:\/\/monitor.example.org\/#sign-in=ticket.1.ab&name=Kim\+%C3%9C\n/s,

@@ -9,10 +9,10 @@ import { CommandError } from '../usage.js';
 import { ownAddresses } from './addresses.js';
 import { type HostFolder, type HostProgram, readIfPresent } from './host-folder.js';
 import type { IssuedInvitation } from './operator-folder.js';
-import { gatewaySettingsFor, isServedDirectly, pageUrlVariable } from './page-address.js';
+import { gatewaySettingsFor, isLoopbackUrl, openPortOf, pageUrlVariable } from './page-address.js';
 import { updateSettingsFile, type Variables } from './settings-file.js';
 import { updateRemotely } from './ssh.js';
-import { replaceToken } from './token.js';
+import { addMissingToken, replaceToken } from './token.js';
 
 export interface HostChange {
   readonly name: string;
@@ -93,6 +93,8 @@ export function applyHostChange(host: HostFolder, change: HostChange): HostProgr
   if (ownName !== name || ownCluster !== cluster)
     throw new CommandError(`The change is for ${name} in ${cluster}, but this host is ${ownName} in ${ownCluster}.`);
   if (replacesToken === true) replaceToken(host);
+  // A gateway that other machines can reach does not start without a token.
+  if (pageUrl !== undefined && host.has('gateway') && !isLoopbackUrl(pageUrl)) addMissingToken(host);
   const variables: Record<HostProgram, Variables> = {
     node: {
       ...(notify !== undefined && { STARLING_NOTIFY: notify }),
@@ -109,15 +111,14 @@ export function applyHostChange(host: HostFolder, change: HostChange): HostProgr
 
 /**
  * A gateway keeps the address on which it listens, because `starling connect` and reverse proxies depend on that
- * address. A reverse proxy on the host dials the loopback address, so only the scope `all` does not let everybody read.
+ * address. Only a loopback URL closes a port that is open on all addresses.
  */
 function movedGatewaySettings(host: HostFolder, pageUrl: string): Variables {
   const present = host.variables('gateway');
   const hasIpv6 = ownAddresses().some((address) => address.includes(':'));
-  const isNowBehindProxy =
-    (present['STARLING_GATEWAY_TOKEN_SCOPE'] ?? 'remote') === 'remote' && !isServedDirectly(pageUrl);
+  const openPort = openPortOf(present['STARLING_GATEWAY_LISTEN'] ?? '');
   return {
     ...gatewaySettingsFor(pageUrl, present, hasIpv6),
-    ...(isNowBehindProxy && { STARLING_GATEWAY_TOKEN_SCOPE: 'all' }),
+    ...(isLoopbackUrl(pageUrl) && openPort !== undefined && { STARLING_GATEWAY_LISTEN: `127.0.0.1:${openPort}` }),
   };
 }

@@ -17,7 +17,8 @@ import { listenAddressOf, ownAddresses } from './addresses.js';
 import { type HostFolder, type HostProgram, readIfPresent } from './host-folder.js';
 import type { Invitation, InvitedLeaf } from './invitation.js';
 import { makeLeafKey, publicKeyInfoOf } from './keys.js';
-import { gatewaySettingsFor, pageUrlOf, pageUrlVariable } from './page-address.js';
+import { gatewaySettingsFor, hostOf, pageUrlOf, pageUrlVariable } from './page-address.js';
+import { opensPortByDefault } from './page-exposure.js';
 import { isFingerprintOf, isNameOf, operatorKeysOf, overlapFileOf, ownChain } from './root-steps.js';
 import { updateSettingsFile, type Variables } from './settings-file.js';
 import { makeToken } from './token.js';
@@ -177,16 +178,21 @@ export function installInvitation(host: HostFolder, invitation: CheckedInvitatio
   );
   if (page !== undefined) {
     if (!existsSync(host.tokenFile)) write(host.tokenFile, makeToken(), 'secret');
-    const hasIpv6 = addresses.some((address) => address.includes(':'));
-    const present = host.variables('gateway');
-    // Nobody has typed a default address, so programs on this host keep reading without the token.
-    const forLinks =
-      invitation.servesDefaultPage === true
-        ? gatewaySettingsFor(pageUrl, present, hasIpv6, 'remote')
-        : gatewaySettingsFor(invitation.settings?.[pageUrlVariable], present, hasIpv6);
-    writeProgram('gateway', page, {}, { STARLING_CLUSTER: cluster, ...forLinks });
+    writeProgram('gateway', page, {}, { STARLING_CLUSTER: cluster, ...pageSettingsOf(host, invitation, addresses) });
   }
   return changes.includes(true);
+}
+
+/** Returns the settings with which the gateway serves the address in the links of messages. */
+function pageSettingsOf(host: HostFolder, invitation: Invitation, addresses: readonly string[]): Variables {
+  const { settings, defaultPageUrl, servesDefaultPage } = invitation;
+  const present = host.variables('gateway');
+  const typedUrl = settings?.[pageUrlVariable];
+  const hasIpv6 = addresses.some((address) => address.includes(':'));
+  if (typedUrl !== undefined) return gatewaySettingsFor(typedUrl, present, hasIpv6);
+  // An invitation of release 0.9.0 has a default address also for a host on the internet.
+  const isOpen = servesDefaultPage && defaultPageUrl && opensPortByDefault(hostOf(defaultPageUrl), addresses);
+  return isOpen ? gatewaySettingsFor(defaultPageUrl, present, false) : {};
 }
 
 /** Returns the settings that the invitation sets even if the host has them. Seeds that a user has changed are kept. */

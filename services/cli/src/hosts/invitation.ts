@@ -16,9 +16,11 @@ export interface NetworkSettings {
   readonly defaultPageUrl?: string | undefined;
 }
 
-/** Settings that a new network gets. They are not defaults, because they would change what a released network does. */
+/** The settings that a new network puts into its invitations. */
 export const newNetworkSettings: Readonly<Record<string, string>> = {
+  // The gateway of one host asks the seeds if its own node fails.
   STARLING_API_REMOTE: 'true',
+  // These two values are the defaults, but a host of release 0.9.0 has other defaults.
   STARLING_API_ACTIONS_FOR_MEMBERS: 'false',
   STARLING_ANNOUNCE_SILENCES: 'true',
 };

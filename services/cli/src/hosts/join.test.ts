@@ -89,7 +89,6 @@ describe('a host that joins', () => {
     expect(host.variables('gateway')).toMatchObject({
       STARLING_GATEWAY_ALLOWED_HOSTS: 'monitor.example.org,web-1',
       STARLING_GATEWAY_LISTEN: expect.stringMatching(/^(?:0\.0\.0\.0|\[::\]):8088$/),
-      STARLING_GATEWAY_TOKEN_SCOPE: 'all',
     });
     expect((await operator('init', '--page-url', 'web-1')).stderr).toMatch(/^--page-url: it is not an http/);
   });
@@ -134,7 +133,7 @@ describe('a host that joins', () => {
     expect(describeDoubtfulLines(text, 'node.env')).toEqual([expect.stringMatching(/^node.env, line 2: .* UTF-8/)]);
   });
 
-  it('a network of an earlier release gets no stricter settings', async () => {
+  it('keeps its API on the loopback address if the stored folder has no settings', async () => {
     const { scratch, operator, host, admit } = await setUp();
     const file = join(scratch, 'operator', 'network.json');
     writeFileSync(file, JSON.stringify({ ...(JSON.parse(readFileSync(file, 'utf8')) as object), settings: undefined }));

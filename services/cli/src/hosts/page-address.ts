@@ -25,24 +25,11 @@ export function readPageFlag(text: string, source: string = '--page-url'): strin
 /** Returns true if browsers reach the gateway itself. TLS, a sub-path or a privileged port needs a reverse proxy. */
 export function isServedDirectly(pageUrl: string): boolean {
   const { protocol, port, pathname } = new URL(pageUrl);
-  return (
-    protocol === 'http:' &&
-    Number(port) >= firstUnprivilegedPort &&
-    pathname === '/' &&
-    !isLoopbackName(hostOf(pageUrl))
-  );
+  return protocol === 'http:' && Number(port) >= firstUnprivilegedPort && pathname === '/' && !isLoopbackUrl(pageUrl);
 }
 
-/**
- * Returns the settings that a gateway needs for the address, except for choices that its file already has. A gateway that
- * listens on all addresses needs its token for reading too; `scope` says whether that holds at the loopback address.
- */
-export function gatewaySettingsFor(
-  pageUrl: string | undefined,
-  present: Variables,
-  hasIpv6: boolean,
-  scope: 'all' | 'remote' = 'all',
-): Variables {
+/** Returns the settings that a gateway needs for the address, except for choices that its file already has. */
+export function gatewaySettingsFor(pageUrl: string | undefined, present: Variables, hasIpv6: boolean): Variables {
   if (pageUrl === undefined || !readPageUrl(pageUrl).ok) return {};
   const host = hostOf(pageUrl);
   const allowed = (present['STARLING_GATEWAY_ALLOWED_HOSTS'] ?? '').split(/[\s,]+/).filter((name) => name !== '');
@@ -52,7 +39,6 @@ export function gatewaySettingsFor(
     ...(isServedDirectly(pageUrl) &&
       present['STARLING_GATEWAY_LISTEN'] === undefined && {
         STARLING_GATEWAY_LISTEN: `${hasIpv6 ? '[::]' : '0.0.0.0'}:${new URL(pageUrl).port}`,
-        STARLING_GATEWAY_TOKEN_SCOPE: present['STARLING_GATEWAY_TOKEN_SCOPE'] ?? scope,
       }),
   };
 }
@@ -61,10 +47,20 @@ export function gatewaySettingsFor(
 export function describePageUrl(pageUrl: string): string {
   const route = isServedDirectly(pageUrl)
     ? 'A host with --page serves it on all its addresses, without TLS, and asks for its token'
-    : 'Point a reverse proxy at 127.0.0.1:8080 on a host with --page, and set STARLING_GATEWAY_TOKEN_SCOPE=all there unless everybody may read';
+    : 'Point a reverse proxy or a tunnel at 127.0.0.1:8080 on a host with --page';
   return `Links: ${pageUrl} on hosts that you invite from now on. ${route}.`;
 }
 
-function hostOf(pageUrl: string): string {
+/** Returns the port if a gateway with this `STARLING_GATEWAY_LISTEN` listens on all addresses. */
+export function openPortOf(listen: string): string | undefined {
+  return /^(?:0\.0\.0\.0|\[::\]):(\d+)$/.exec(listen)?.[1];
+}
+
+export function isLoopbackUrl(pageUrl: string): boolean {
+  return isLoopbackName(hostOf(pageUrl));
+}
+
+/** Returns the name or the IP address, without the brackets of an IPv6 address. */
+export function hostOf(pageUrl: string): string {
   return new URL(pageUrl).hostname.replaceAll(/^\[|\]$/g, '');
 }

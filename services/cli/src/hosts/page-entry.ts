@@ -1,5 +1,6 @@
 /** Tells a running network where its web UI is. */
-import { isLoopbackName, type PageResponse } from '@starling/contract';
+import { lookup } from 'node:dns/promises';
+import type { PageResponse } from '@starling/contract';
 import { pageAddressCodec, pageAddressLimits, pageEntryKey, pageKind, signEntry } from '@starling/features';
 import { ApiClient } from '../api-client.js';
 import { useGateway } from '../gateway-client.js';
@@ -10,11 +11,13 @@ import { CommandError } from '../usage.js';
 import { HostFolder } from './host-folder.js';
 import { networkSettingsError } from './invitation.js';
 import type { OperatorFolder } from './operator-folder.js';
-import { pageUrlVariable } from './page-address.js';
+import { hostOf, isLoopbackUrl, pageUrlVariable } from './page-address.js';
+import { opensPortByDefault } from './page-exposure.js';
 import { hostOfDestination } from './seeds.js';
 import { readRemoteToken, resolveSshAlias } from './ssh.js';
 
 const gatewayPort = 8_080;
+const loopbackPageUrl = `http://127.0.0.1:${gatewayPort}/`;
 
 /** Signs the address, retires the addresses that the folder or the network has had, and spreads the entry. */
 export async function announcePage(api: ApiClient, folder: OperatorFolder, url: string): Promise<PageResponse> {
@@ -43,19 +46,21 @@ export async function announcePage(api: ApiClient, folder: OperatorFolder, url: 
 
 /**
  * Returns the address at which a host of `invite --ssh --page` would serve the web UI, if nobody has typed an address.
- * A network whose web UI an earlier invitation has put on the loopback address gets none, so that no port opens unasked.
+ * A host on the internet gets the loopback address, which browsers reach through `ssh -L`.
  */
-export async function proposePageUrl(folder: OperatorFolder, destination: string): Promise<string | undefined> {
+export async function proposePageUrl(
+  folder: OperatorFolder,
+  destination: string,
+  hostAddresses: readonly string[],
+): Promise<string | undefined> {
   const network = folder.network();
-  const hasPrivatePage = folder
-    .invitations()
-    .some(({ pageKey, sshDestination }) => pageKey !== null && sshDestination === undefined);
-  if (network.settings?.[pageUrlVariable] !== undefined || (hasPrivatePage && network.defaultPageUrl === undefined))
-    return undefined;
+  if (network.settings?.[pageUrlVariable] !== undefined) return undefined;
   const host = hostOfDestination((await resolveSshAlias(destination)) ?? destination);
   const url = `http://${host.toLowerCase()}:${gatewayPort}/`;
-  const isUsable = networkSettingsError({ ...network, defaultPageUrl: url }) === null;
-  return isUsable && !isLoopbackName(host.replaceAll(/[[\]]/g, '')) ? url : undefined;
+  if (networkSettingsError({ ...network, defaultPageUrl: url }) !== null || isLoopbackUrl(url)) return loopbackPageUrl;
+  // A cloud maps the public address behind a name to a private address of the machine, so the name is resolved here.
+  const resolved = await lookup(hostOf(url), { family: 4 }).catch(() => null);
+  return resolved !== null && opensPortByDefault(resolved.address, hostAddresses) ? url : loopbackPageUrl;
 }
 
 /**
@@ -69,6 +74,10 @@ export async function adoptPage(
 ): Promise<string[]> {
   folder.saveNetwork({ ...folder.network(), defaultPageUrl: url });
   const lines = [`Messages link to ${url}. If your phone cannot open that: ${commandName()} page ADDRESS`];
+  if (url === loopbackPageUrl)
+    lines.unshift(
+      `The web UI has no TLS, and ${host.name} may be on the internet, so its port stays closed. To reach it, run: ssh -L ${gatewayPort}:127.0.0.1:${gatewayPort} ${host.destination}`,
+    );
   try {
     const token = await readRemoteToken(host.destination);
     const gateway = { url: `http://127.0.0.1:${gatewayPort}`, ssh: host.destination, token };

@@ -1,4 +1,4 @@
-/** The web UI of a Compose host has no TLS, so a new host offers it only where no stranger can read the sign-in. */
+/** The web UI has no TLS, so by default a host offers the web UI only where no stranger can read the sign-in. */
 import { isIP } from 'node:net';
 import { isPrivateAddress } from '@starling/features/node';
 
@@ -14,6 +14,14 @@ export function safeListenHost(address: string, interfaceAddresses: readonly str
   const ipv4Addresses = interfaceAddresses.filter((own) => isIP(own) === 4);
   if (isIP(address) !== 6 && ipv4Addresses.length > 0 && ipv4Addresses.every(isPrivateAddress)) return '0.0.0.0';
   return interfaceAddresses.includes(address) ? address : '127.0.0.1';
+}
+
+/**
+ * Returns true if a host with systemd opens the port of its web UI by default. Such a gateway never listens on a single
+ * private address, because `starling connect --ssh` and reverse proxies dial the loopback address.
+ */
+export function opensPortByDefault(address: string, interfaceAddresses: readonly string[]): boolean {
+  return safeListenHost(address, interfaceAddresses) === '0.0.0.0';
 }
 
 /** Returns true if a gateway with this setting takes sign-ins without TLS at a public address of this machine. */

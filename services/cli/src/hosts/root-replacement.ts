@@ -39,7 +39,7 @@ export interface KnownHost {
 /** How the hosts are reached. Each function rejects with a CommandError. */
 export interface HostAccess {
   readonly sendStep: (destination: string, step: string) => Promise<string>;
-  readonly requestKeys: (destination: string, hasPage: boolean) => Promise<Buffer[]>;
+  readonly requestKeys: (destination: string, hasPage: boolean) => Promise<readonly Buffer[]>;
   readonly join: (destination: string, invitation: string) => Promise<unknown>;
   /** Resolves when all running nodes have read their trust directories again. */
   readonly waitForTrust: () => Promise<void>;

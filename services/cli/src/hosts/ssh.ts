@@ -36,12 +36,20 @@ interface SshResult {
   readonly stderr: string;
 }
 
-/** Lets the host make its keys. Returns the public keys as DER: the node's key, then the gateway's key. */
-export async function requestKeys(destination: string, hasPage: boolean): Promise<Buffer[]> {
+export interface HostKeys {
+  /** The public keys as DER: the node's key, then the gateway's key. */
+  readonly keys: readonly Buffer[];
+  /** The IP addresses of a host that has made a gateway's key. A host of release 0.9.0 names none. */
+  readonly addresses: readonly string[];
+}
+
+/** Lets the host make its keys. */
+export async function requestKeys(destination: string, hasPage: boolean): Promise<HostKeys> {
   const result = await ssh(destination, joinCommand(`--make-keys ${hasPage ? 'node,gateway' : 'node'}`));
   // Login scripts may print other lines.
   const keys = [...result.stdout.matchAll(/^key (\S+)$/gm)].map(([, key = '']) => Buffer.from(key, 'base64'));
-  if (result.status === 0 && keys.length === (hasPage ? 2 : 1) && keys.every(isLeafKey)) return keys;
+  const addresses = result.stdout.match(/(?<=^address )\S+$/gm) ?? [];
+  if (result.status === 0 && keys.length === (hasPage ? 2 : 1) && keys.every(isLeafKey)) return { keys, addresses };
   // A cloud image answers a login as root on standard output, with the name of the right user.
   process.stderr.write(printableLines(result.stdout));
   if (result.status !== 0) throw failure(destination, result);

@@ -1,7 +1,9 @@
 /** The token of a host's gateway. Sessions and sign-in links are signed with the token, so a new token ends all of them. */
 import { randomBytes } from 'node:crypto';
 import { existsSync, realpathSync, statSync, chownSync } from 'node:fs';
-import { writeFileAtomically } from '../files.js';
+import { isReadable, makeFolder, writeFileAtomically } from '../files.js';
+import { readSecretFile, tokenPattern } from '../proxy-login.js';
+import type { SavedGateway } from '../saved-gateway.js';
 import type { HostFolder } from './host-folder.js';
 
 /** Returns the content of a token file. */
@@ -17,4 +19,28 @@ export function replaceToken(host: HostFolder): boolean {
   writeFileAtomically(realpathSync(file), makeToken(), mode & 0o777, gid);
   chownSync(file, uid, gid);
   return true;
+}
+
+/** Creates the token that a stored folder may lack. Whoever may read the gateway's settings may read the token. */
+export function addMissingToken(host: HostFolder): void {
+  if (host.settings('gateway')['STARLING_GATEWAY_TOKEN_FILE'] !== undefined) return;
+  const { mode, uid, gid } = statSync(host.settingsFile('gateway'));
+  makeFolder(host.leafFolder('gateway'), 0o755);
+  writeFileAtomically(host.tokenFile, makeToken(), mode & 0o640);
+  chownSync(host.tokenFile, uid, gid);
+}
+
+/** Returns the gateway of the host with its token, or null if this user can read no token there. @throws CommandError */
+export function gatewayOfHost(host: HostFolder): SavedGateway | null {
+  if (!isReadable(host.settingsFile('gateway'))) return null;
+  const { STARLING_GATEWAY_LISTEN: listen, STARLING_GATEWAY_TOKEN_FILE: tokenFile } = host.settings('gateway');
+  if (tokenFile === undefined || !isReadable(tokenFile)) return null;
+  const url = `http://${(listen || '127.0.0.1:8080').replace(/^(?:0\.0\.0\.0|\[::\]):/, '127.0.0.1:')}`;
+  return { url, token: readSecretFile('The token', tokenFile, tokenPattern, 'the token') };
+}
+
+/** Returns the token of the host's gateway only if `url` leads to that gateway, so that no other server gets the token. */
+export function tokenOfHost(host: HostFolder, url: string): string | undefined {
+  const gateway = gatewayOfHost(host);
+  return gateway?.url === url.replace('//localhost:', '//127.0.0.1:') ? gateway.token : undefined;
 }

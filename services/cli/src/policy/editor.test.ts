@@ -63,7 +63,7 @@ it('a file keeps what the editor has added, until a file has had the item or the
   expect(await namesIn(await apply('{}', second, true))).toEqual([]);
   const takenOver = await apply('rules: { queue: { metric: queue, above: 2 } }', second);
   expect(await namesIn(await apply('{}', takenOver))).toEqual(['busy']);
-  // Release 0.6.0 marks no additions, but a low version shows that no file was ever applied.
+  // A policy that release 0.6.0 has signed marks no additions, but a low version shows that no file was ever applied.
   const ofRelease = signPolicy(await fileOf('checks: { old: "http://old" }'), null, folder, 0);
   expect(await namesIn(await apply('{}', ofRelease))).toEqual(['old']);
 });
