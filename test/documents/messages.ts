@@ -14,7 +14,6 @@ const context = {
   cluster: 'prod',
   sender: 'web-1',
   pageUrl: null,
-  hasOldSenders: false,
   now: new Date(now),
 };
 

@@ -37,7 +37,6 @@ const context = {
   cluster: 'prod',
   sender: 'gateway',
   pageUrl: 'https://page.example/',
-  hasOldSenders: false,
   now: new Date(now),
 };
 const address = new URL('https://receiver.example/?routing_key=k&chat_id=1&token=t&user=u');

@@ -13,7 +13,6 @@ it('certificates that cert-manager does not renew are one incident, before and a
   const settings = {
     STARLING_RENEWED_BY: 'cert-manager',
     STARLING_CHART_GAPS: 'workloads, sites: node.consumers=false',
-    STARLING_CHART_OPEN_UI: 'true',
   };
   const deploy = (prepared: MadeUpCluster): void => void prepared.deploy('starling/starling', 3);
   const cluster = await MadeUpCluster.start({ settings }, deploy, ({ name, node }) => {
@@ -24,7 +23,6 @@ it('certificates that cert-manager does not renew are one incident, before and a
   const { fleet } = cluster;
   const { starling } = new Story(fleet);
   const { output } = await starling('doctor', '--all');
-  expect(output).toMatch(/access to the web UI on .*: every pod can use it without a token\n +\[open-web-ui\]/);
   expect(output).toMatch(/workloads, sites on .*: chart: node\.consumers=false\n +\[chart-value\]/);
 
   const title = 'cert-manager has not renewed the certificates of Starling';

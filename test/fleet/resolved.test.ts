@@ -136,7 +136,7 @@ it.each([
 
 const causeUnseen = expect.stringMatching(/^Critical: shop is down.*its cause can no longer be observed/);
 
-// The nodes of an earlier release have stored no usual waits, so their successors do not find the cause again.
+// The files of an earlier release have no usual waits, so the restarted nodes do not find the cause again.
 it.each([
   ['a restart', true, []],
   ['an upgrade', false, [causeUnseen]],

@@ -35,7 +35,6 @@ it('full nodes rest beside both kinds, wait for neither, and list them as not wa
   for (const name of ['host-1', 'sensor'])
     expect(sumOfMetric(await fleet.metrics(name), 'starling_sample_interval_seconds')).toBe(15);
 
-  // Beside an earlier release, a node publishes whole histories in place of increments.
   const { api, key } = fleet.machine('host-1').node;
   const increment = api?.view.record(incrementKind, key.id);
   await fleet.until(() => api?.view.record(incrementKind, key.id) !== increment, '3m');

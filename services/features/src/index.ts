@@ -31,9 +31,8 @@ export * from './core/incidents/stored-incidents.js';
 export * from './records/notification-records.js';
 export { headlineOfIncident } from './past/reports/headline.js';
 export { outcomeLabels } from './past/reports/markdown.js';
-export { graphOfEdges, pastOfService } from './past/changes/service-past.js';
-export { ruleSeriesOf, serviceOfRule } from './core/selected-series.js';
 export { reportFromLog } from './past/reports/report.js';
+export { ruleSeriesOf, serviceOfRule } from './core/selected-series.js';
 export * from './core/finder.js';
 export * from './core/quiet.js';
 export * from './records/job-runs.js';
@@ -49,7 +48,3 @@ export * from './members/revocations/record.js';
 export * from './core/seed-list.js';
 export * from './alerting/notifications/page-record.js';
 export { type EntrySigner, type ReplicatedEntry, signEntry, signingInputOfEntry } from '@starling/gossip/format';
-
-// Release 0.3.0 exported the table of finding kinds under these names.
-export type { FaultClass as CauseClass, FindingKind as Cause, FindingKinds as Causes } from './core/finding-kind.js';
-export { findingKinds as causes, kindOf as causeOf } from './core/finding-kinds.js';

@@ -93,7 +93,7 @@ export const nodeFeatures = listFeatures(features, async (start, node, evaluator
     evaluator.results;
 
   const { handOver } = await start.handover({ questions });
-  const { policy, noteLapse } = await start.policy({ nodesWithout });
+  const { policy, noteLapse } = await start.policy();
   evaluator.consult({ policy, removalOf: node.removalOf });
   const { storedSeries } = await start.series({
     handOver,
@@ -138,7 +138,7 @@ export const nodeFeatures = listFeatures(features, async (start, node, evaluator
   await start.examination({ handOver, findings, graph });
   await start.expectations({ policy, rule, graph, probes });
   await start.graph({ policy, findings, graph });
-  await start.history({ nodesWithout, storage });
+  await start.history({ storage });
   await start.jobs();
   const { ownLongHistory } = await start.longHistory({ policy, storage });
   await start.machines({ handOver, loggedIncidents, adoptIncidents, retire });
@@ -176,9 +176,9 @@ export const nodeFeatures = listFeatures(features, async (start, node, evaluator
   });
   await start.requests({ policy, handOver, provideSuccesses, lastFindings, isWatched, probes, registry });
   await start.resources();
-  await start.revocations({ noteLapse, nodesWithout, isRevoked, setRevoked: node.setRevoked });
-  await start.seeds({ noteLapse, nodesWithout, setSeeds: node.setSeeds, dependentPeers: node.dependentPeers });
-  await start.silences({ policy, noteLapse, findings, problems, exceptions, nodesWithout, isRevoked });
+  await start.revocations({ noteLapse, isRevoked, setRevoked: node.setRevoked });
+  await start.seeds({ noteLapse, setSeeds: node.setSeeds, dependentPeers: node.dependentPeers });
+  await start.silences({ policy, noteLapse, findings, problems, exceptions, isRevoked });
   await start.traces({ nodesWithout });
   await start.trail();
   await start.workloads({ policy, handOver, findings, lastFindings, silencedLabelKeys });

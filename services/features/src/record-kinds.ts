@@ -28,7 +28,6 @@ export { seedsKind } from './core/seed-list.js';
 export { outagesKind } from './members/presence/flapping.js';
 export {
   checkQualityKind,
-  checkTotalsKind,
   errorPagesKind,
   hostedChecksKind,
   lastPassesKind,

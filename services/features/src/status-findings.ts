@@ -9,10 +9,7 @@ import { membershipFindings } from './members/presence/findings.js';
 
 export const statusFinders: readonly Finder[] = [membershipFindings, conditionFindings];
 
-/**
- * Computes findings from node statuses alone. This is used to show a past moment, and when the queried node is too old
- * to compute findings itself.
- */
+/** Computes findings from node statuses alone, as for a past moment. */
 export function findingsOf(snapshot: NetworkSnapshot): Finding[] {
   return runFinders(statusFinders, finderViewOf(snapshot));
 }

@@ -23,7 +23,7 @@ export function historyCycle(metrics, nodeCount) {
   // The first recap is that of the start.
   for (let step = 0; recapsAt.length < 3; step++) {
     const recap = { endMs: startMs + step * stepMs, lag: step % ratio, series };
-    publisher.update({ step, recap, essential: new Set(mainMetrics), nodeCount, hasOldNodes: false });
+    publisher.update({ step, recap, essential: new Set(mainMetrics), nodeCount });
   }
   const cycle = published.slice(recapsAt[1]);
   const records = cycle.map((record) => ({ ...record, atMs: record.value.endMs - cycle[0].value.endMs }));

@@ -1,10 +1,9 @@
-/** Prometheus alert names that the Helm chart has already released for some kinds of findings. They must not change. */
+/** The documented alert names that differ from their cause. Users' routes match these names. */
 const releasedNames: ReadonlyMap<string, string> = new Map([
   ['missing', 'StarlingMachineMissing'],
   ['filesystem-full', 'StarlingFileSystemFull'],
   ['memory-used', 'StarlingMemoryShort'],
   ['cut-off', 'StarlingNodeIsolated'],
-  // Release 0.2.0 reported a mount that hangs as `source-failed`.
   ['mount-unusable', 'StarlingSourceFailed'],
 ]);
 

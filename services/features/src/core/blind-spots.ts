@@ -17,7 +17,7 @@ export interface BlindSpot {
   readonly what: string;
   /** The reason in words. Every member can read the text, so it must have no address. */
   readonly reason: string;
-  /** A name of the table `gapReasons`. Releases up to 0.6.0 publish neither this field nor the following fields. */
+  /** A name of the table `gapReasons`. Stored bundles up to 0.6.0 lack this field and the following fields. */
   readonly reasonName?: string;
   /** A Unix time by the node's clock. */
   readonly sinceMs?: number;

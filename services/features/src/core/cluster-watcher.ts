@@ -28,7 +28,7 @@ export type WatcherContext = Pick<FeatureContext, 'publish' | 'clock' | 'random'
 export interface WatchRound<State extends string> {
   /** The nodes of the DaemonSet. */
   readonly members: readonly LabelledNode[];
-  /** The nodes of the DaemonSet, and the nodes of earlier releases, which do not say to which DaemonSet they belong. */
+  /** The nodes of the DaemonSet, and the nodes that have named no DaemonSet. */
   readonly nodes: readonly LabelledNode[];
   /** The reports of this node's previous round. */
   readonly previous: readonly Report<State>[];

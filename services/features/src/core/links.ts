@@ -5,10 +5,7 @@ import type { LinkReading, ProbeResult, ProbeType } from '@starling/runtime';
 export interface Links {
   /** Returns the measurements since the previous call, or null if the connection is not open. */
   read(connection: ConnectionId): LinkReading | null;
-  /**
-   * Asks a peer for an echo. Call this only for peers that support link measurements, because older releases ban the
-   * sender.
-   */
+  /** Asks a peer for an echo. Call this only for peers that have announced link measurements. */
   requestEcho(connection: ConnectionId): void;
   /** Probes the address, which must belong to a present or former peer. Calls `onResult` once, within four seconds. */
   probe(address: Address, type: ProbeType, onResult: (result: ProbeResult) => void): void;

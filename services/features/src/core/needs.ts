@@ -36,7 +36,7 @@ export interface NodeServices {
    * network is small (PROTOCOL 8.1).
    */
   readonly isWatched: () => boolean;
-  /** Returns the nodes whose release is too old to understand the given kind of record or protocol capability. */
+  /** Returns the nodes that have not announced the given kind of record or protocol capability. */
   readonly nodesWithout: (kindOrCapability: number | string) => readonly NodeId[];
   /**
    * Makes the whole network forget the given nodes. Running nodes cannot be forgotten: a node must have failed or left.

@@ -1,6 +1,6 @@
 /**
  * The only file that takes facts from the sentences in records. Where a record of this release carries its facts, the
- * functions here read its text only if these facts are absent, as in the record of an earlier release.
+ * functions here read its text only if these facts are absent, as in a stored bundle or incident of an earlier release.
  */
 import { describeFinding, type Facts, factsOf, type Finding, gapReasonOf } from '@starling/contract';
 import { type DeclaredChange, declaredTypes, noDetails, undos } from './kubernetes/declared-change.js';
@@ -20,7 +20,7 @@ import type { Report } from './kubernetes/reports.js';
 
 const statesWithObstacle: ReadonlySet<string> = new Set(['died', 'down', 'stuck', 'blocked']);
 
-/** Returns the facts of a Kubernetes report, except for a change. Watchers up to release 0.6.0 publish only a `reason`. */
+/** Returns the facts of a Kubernetes report, except for a change. A report may have only a `reason`, as in stored bundles up to 0.6.0. */
 export function factsOfReport(report: Report): Omit<ReportFacts, 'change'> {
   const { state, facts } = report;
   if (facts !== undefined) return facts;
@@ -52,7 +52,7 @@ export function hangOfCronJob({ reason }: Report): string {
   return reason.startsWith(unendingRun) ? unendingRun : '';
 }
 
-/** Returns true if a blind spot has the reason `in-container`. Released nodes lack that name, so the record has only the text. */
+/** Returns true if a blind spot has the reason `in-container`. Release 0.9.0 lacks that name, so the record has only the text. */
 export function isInContainerText(text: string): boolean {
   return text.startsWith(gapReasonOf('in-container').text);
 }
@@ -64,7 +64,7 @@ export function isExplanationOf(savedText: string, text: string): boolean {
 
 /**
  * Returns the change of a report in the state `changed`, or null if only a later release understands the change. The text
- * of release 0.6.0 may be cut, so it yields no values of fields.
+ * of a report without facts may be cut, so it yields no values of fields.
  */
 export function changeOfReport({ name, reason, facts }: Report): DeclaredChange | null {
   if (facts?.change !== undefined) return { ...facts.change, text: describeChange(facts.change) };
@@ -85,7 +85,7 @@ export function portFaultOf(finding: Finding): Facts['portFault'] {
   return finding.text.includes('keeps closing and reopening') ? 'restarting' : undefined;
 }
 
-/** Returns true if nobody knows how the service of a closed port has ended. Nodes up to release 0.6.0 say so only in words. */
+/** Returns true if nobody knows how the service of a closed port has ended. Stored incidents up to 0.6.0 say so only in words. */
 export function isEndingUnknown(finding: Finding): boolean {
   return (
     factsOf(finding).ending === 'unknown' || finding.text.includes('; systemd cannot be asked whether it was stopped')
@@ -93,8 +93,8 @@ export function isEndingUnknown(finding: Finding): boolean {
 }
 
 /**
- * Returns the facts in the text of a condition, such as the culprit in `most: shop/postgres-0, 11.0 GiB`. Nodes up to
- * release 0.3.0 publish no facts of their conditions.
+ * Returns the facts in the text of a condition, such as the culprit in `most: shop/postgres-0, 11.0 GiB`. Stored bundles
+ * up to 0.3.0 have no facts of their conditions.
  */
 export function factsInCondition(text: string): { readonly isTimeout: boolean; readonly culprit: string } {
   return {

@@ -116,7 +116,7 @@ function mapped<Value, Wire>(
   };
 }
 
-/** A field that was appended to a released record. A payload that ends before the field yields `fallback`. */
+/** A field that was appended to a released record. A stored payload that ends before the field yields `fallback`. */
 function appended<Value>(last: Field<Value>, fallback: Value): Field<Value> {
   return { ...last, read: (reader) => (reader.remaining === 0 ? fallback : last.read(reader)) };
 }

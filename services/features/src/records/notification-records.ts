@@ -97,8 +97,8 @@ export const maxReceivers = 8;
 export const receiverNamePattern = /^[a-z][a-z0-9_-]{0,23}$/;
 
 /**
- * The names by which the routes of the policy address a sender's receivers. Senders of 0.2.0 do not publish this record,
- * so its presence also says that the sender announces victims together with their cause.
+ * The names by which the routes of the policy address a sender's receivers. Beside a sender without this record, a sender
+ * of release 0.9.0 sends one message for each finding.
  */
 export const receiversKind: RecordKind<readonly string[]> = {
   name: 'receivers',

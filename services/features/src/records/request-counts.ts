@@ -43,7 +43,7 @@ export type RiseShares = Readonly<Record<RiseSign, number>>;
 export const riseAcceptedAfterMs = 3_600_000;
 const riseStates = ['open', 'ended', 'accepted'] as const;
 
-/** A rise of client errors or redirects. It is no `Alarm`, because releases up to 0.8.0 read an unknown sign as `failed`. */
+/** A rise of client errors or redirects. The record has such a rise apart from the `Alarm`. */
 export interface Rise extends Omit<Alarm, 'sign' | 'isCritical'> {
   readonly sign: RiseSign;
   readonly state: (typeof riseStates)[number];
@@ -74,12 +74,12 @@ export interface CountedRequests {
   /** The usual share of each kind of bad answer. */
   readonly usual: Readonly<Record<Sign, number>>;
   readonly alarm: Alarm | null;
-  /** The latest span of Unix time before an alarm in which visitors got their usual answers. Releases up to 0.7.0 lack it. */
+  /** The latest span of Unix time before an alarm in which visitors got their usual answers. */
   readonly servedSinceMs?: number;
   readonly servedUntilMs?: number;
   /** The Unix time at which the last bad step of an open or just ended alarm has ended. The alarm's counts end there too. */
   readonly harmUntilMs?: number;
-  /** An open or just ended rise. Releases up to 0.8.0 lack this field and the following fields. */
+  /** An open or just ended rise. Stored bundles up to 0.8.0 lack this field and the following fields. */
   readonly rise?: Rise;
   /** The usual shares of client errors and redirects, once the counter has learned both. */
   readonly usualOfRises?: RiseShares;

@@ -125,7 +125,7 @@ const waitsField = field.list(
   reportLimits.ports,
 );
 
-/** An earlier release or a dishonest member may send any text, so the reader too removes quotation marks, mentions and URLs. */
+/** A dishonest member may send any text, so the reader too removes quotation marks, mentions and URLs. */
 const quotationField = field.mapped<string, string>(
   field.text(reportLimits.lineBytes),
   (text) => text,
@@ -145,8 +145,8 @@ const gapsField = field.list(
 );
 
 /**
- * An earlier release blames a service that holds requests and has no waits of its own. So the holds of a service whose own
- * waits are not all visible travel among the additions, which such a release ignores.
+ * The holds of a service whose own waits are not all visible travel among the additions. Release 0.9.0 and stored bundles
+ * have this layout.
  */
 type WireReport = ServiceReport & { readonly guardedHolds?: readonly Wait[] };
 type AddedField = 'gaps' | 'calledPorts' | 'unixClients' | 'logSource' | 'guardedHolds' | 'lostPorts';
@@ -249,6 +249,6 @@ export const podReportsKind: RecordKind<readonly PodReport[]> = {
   ...codecOf(
     field.extendedList<PodReport, 'logSource'>(podReportField, maxPodReports, { logSource: [sourceField, ''] }),
   ),
-  // Earlier releases accept no larger record.
+  // Release 0.9.0 accepts no larger record.
   maxBytes: field.list(podReportField, maxPodReports).maxBytes,
 };

@@ -124,7 +124,7 @@ it(`holds a complete history after each of ${deaths} kill -9`, { timeout: 60_000
       const file = new StateFile({ ...${JSON.stringify(historyFile)}, dataDir, log });
       const clock = { now: () => ({ monotonicMs: ms, wallMs: ms }) };
       const files = { whole: file, recent: new StateFile({ ...${JSON.stringify(recentHistoryFile)}, dataDir, log }) };
-      const network = { predecessor: () => null, nodeCount: () => 1, oldNodes: () => [], publish: () => {} };
+      const network = { predecessor: () => null, nodeCount: () => 1, publish: () => {} };
       const history = await openHistory({ files, clock, ...network, phase: 0, version: '1' });
       for (;;) {
         history.record([{ metric, value: Math.random(), seconds: 30 }]);

@@ -115,7 +115,7 @@ export class Coverage {
     };
   }
 
-  /** Returns the list as the one line that the clients of release 0.7.0 show. The line counts the sites and has no findings. */
+  /** Returns the list as the one line of `/v1/scope`. The line counts the sites and has no findings. */
   scope(): ScopeResponse {
     const { asOf, record } = this.#view;
     const { ports, mounts } = this.#expected;
@@ -151,7 +151,7 @@ export class Coverage {
     return this.#sources.policy()?.checks.length ?? 0;
   }
 
-  /** A sender of release 0.2.0 names no receivers, and a node that only calls a heartbeat names an empty list. */
+  /** A node that only calls a heartbeat names an empty list of receivers. */
   get #senders(): NodeId[] {
     const { record } = this.#view;
     return this.#present.filter(

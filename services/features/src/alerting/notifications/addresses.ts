@@ -104,8 +104,8 @@ function recognizeReceiver(url: URL): Receiver {
   const receiver = receivers.find(({ recognizes }) => recognizes?.(url)) ?? listedReceivers.webhook;
   const completed = new URL(url);
   receiver.completeUrl?.(completed);
-  // If the URL is not valid for the recognized service, treat it as a plain webhook, as release 0.1.0 did. An upgrade
-  // must not keep the node from starting.
+  // If the URL is not valid for the recognized service, treat it as a plain webhook. A `node.env` of release 0.1.0
+  // may hold such a URL, which must not keep the node from starting.
   return (receiver.addressError?.(completed) ?? null) === null ? receiver : listedReceivers.webhook;
 }
 

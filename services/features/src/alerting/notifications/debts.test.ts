@@ -137,7 +137,6 @@ describe('a receiver that has failed while another receiver took the message', (
     const { network } = await startWithFailingPager();
     await network.run(20);
     const states = [...network.files].map(([id, text]) => [id, JSON.parse(text) as StoredState] as const);
-    // Release 0.6.0 sends exactly the queued messages that are not marked as undelivered.
     const marks = states.flatMap(([, { queues }]) => queues['pager other']?.map((item) => item.isUndelivered));
     expect(marks.toSorted()).toEqual([false, true, true]);
     network.loseRecords();

@@ -62,7 +62,7 @@ export class Debts {
     this.#debts.set(announcement, { receipt, copiedAtMs: null });
   }
 
-  /** Continues a message that the previous run had begun. A file of release 0.6.0 has no receipt for that message. */
+  /** Continues a message that the previous run had begun. A `notifications.json` of 0.6.0 has no receipt for it. */
   resume(announcement: Announcement): void {
     const receipt = this.#receiptFor(announcement) ?? this.#receipts.owe(this.#sink, announcement);
     if (receipt !== null) this.addOwn(announcement, receipt);

@@ -66,7 +66,7 @@ export class Deliveries {
       sinksBySender.set(sender, sinks);
       const isLeftOut = (sink: string): boolean =>
         (this.#newest.get(leftOutKeyOf(cause, receiverNameOf(sink)))?.count ?? 0) % 2 === 1;
-      // A sender of an earlier release publishes no receipts, and is assumed to have reached all its destinations.
+      // Only the newest receipts are published. Without a receipt, assume that the sender has reached all its destinations.
       const receivers =
         this.#takersOf(new Set([finding, cause])) ??
         sinks.filter((name) => !isLeftOut(name) && accepts({ name }, finding));

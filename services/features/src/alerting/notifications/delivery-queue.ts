@@ -274,7 +274,7 @@ function compareItems({ announcement: a }: QueuedItem, { announcement: b }: Queu
 
 function messageItemOf({ announcement, isMissed }: QueuedItem): MessageItem {
   const { counts, ...item } = announcement;
-  // An announcement that release 0.2.0 has saved lacks the occurrence, which is half the number of its problem's messages.
+  // A `notifications.json` of 0.2.0 lacks the occurrence, which is half the number of its problem's messages.
   const occurrence = item.occurrence ?? Math.ceil((counts[keyOf(item.finding)] ?? 0) / 2);
   return { ...(isMissed ? asMissed(item) : item), occurrence };
 }

@@ -3,7 +3,7 @@ import { type Finding, happened, inState } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
 import { incidentLabelOf } from '../../core/incidents/problem.js';
-import { notificationsKind, senderKind } from '../../records/notification-records.js';
+import { notificationsKind } from '../../records/notification-records.js';
 import { linesOf } from './message.js';
 import { type FakeReceiver, SenderNetwork } from './notifier.fixture.js';
 
@@ -389,17 +389,6 @@ describe('an incident', () => {
     expect(network.told).toEqual([]);
     await pass(network, 60, service('blog'));
     expect(textsOf(network.receivers.chat)).toEqual(['Critical: blog is down. Its silence has ended']);
-  });
-
-  it('is sent finding by finding while a sender of an earlier release is known', async () => {
-    const network = await SenderNetwork.start(1, chatAndWebhook);
-    network.publish('b', notificationsKind, []);
-    network.publish('b', senderKind, { heartbeat: 'none', sending: [] });
-    await pass(network, 60, port, victim('shop'));
-    expect(textsOf(network.receivers.chat).sort()).toEqual([
-      'Critical: shop is down',
-      'Warning: a: port 6379 is closed',
-    ]);
   });
 
   it('has one label at Alertmanager, which tells the cause from its victims', async () => {

@@ -10,7 +10,7 @@ import { SenderNetwork } from './notifier.fixture.js';
 import { mail } from './receivers/mail.js';
 
 const authority = await createTestAuthority();
-const context = { cluster: 'lab', sender: 'web-1', pageUrl: null, hasOldSenders: false, now: new Date() };
+const context = { cluster: 'lab', sender: 'web-1', pageUrl: null, now: new Date() };
 const text = '/dätä is full <b>\r\nBcc: other@example.org';
 const message: Notification = {
   items: [{ finding: findingOf('db-1', 'filesystem-full:/data', { text }), status: 'begun', occurrence: 1 }],

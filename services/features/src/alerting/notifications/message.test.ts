@@ -47,7 +47,7 @@ it('a sender that was down at the end of a problem states no duration', async ()
 it('a message about one problem links to its incident, and a message about several to their node', () => {
   const finding = findingOf('a', 'disk', { since: new Date(startMs).toISOString() });
   const item = { finding, status: 'begun' } as const;
-  const context = { cluster: '', sender: '', pageUrl: 'https://page.example/', hasOldSenders: false, now: new Date() };
+  const context = { cluster: '', sender: '', pageUrl: 'https://page.example/', now: new Date() };
   expect([linkOf({ items: [item] }, context), linkOf({ items: [item, item] }, context)]).toEqual([
     `https://page.example/?node=a&incident=${incidentIdOf(finding.key, startMs)}`,
     'https://page.example/?node=a',
@@ -57,7 +57,7 @@ it('a message about one problem links to its incident, and a message about sever
 it('the title does not call a muted cause resolved when only its victims have recovered', () => {
   const silence = { id: 'mute:redis', until: '9999-12-31T00:00:00.000Z', reason: '', by: 'the policy' };
   const finding = { ...findingOf('db', 'port-closed:6379'), silence };
-  const context = { cluster: 'starling', sender: 'a', pageUrl: null, hasOldSenders: false, now: new Date(startMs) };
+  const context = { cluster: 'starling', sender: 'a', pageUrl: null, now: new Date(startMs) };
   const stateOf = (note: MessageItem['note']): string =>
     present({ items: [{ finding, status: 'ended', note }] }, context).state;
   expect([stateOf('harmless'), stateOf(undefined)]).toEqual(['Muted again', 'Resolved']);

@@ -55,7 +55,7 @@ export interface MessageItem {
   readonly removal?: Removal | undefined;
   /** The title of the last alert about a problem that has ended. The message about the end repeats that title. */
   readonly title?: string | undefined;
-  /** The incident of which the problem is the cause or a victim. Items that release 0.2.0 has saved lack this field. */
+  /** The incident of which the problem is the cause or a victim. Absent in a `notifications.json` of 0.2.0. */
   readonly incident?: IncidentSummary | undefined;
   /** The names of the receivers that do not get the item, because of the policy's routes. */
   readonly except?: readonly string[] | undefined;
@@ -91,13 +91,6 @@ export interface MessageContext {
   /** The name of this node. */
   readonly sender: string;
   readonly pageUrl: string | null;
-  /**
-   * True if a node of an old release also sends notifications. Alerts for Alertmanager must then have only the labels
-   * that the old release sets, or they would appear twice (PROTOCOL 4.10).
-   */
-  readonly hasOldSenders: boolean;
-  /** True if all senders know incidents, so that alerts for Alertmanager can have the labels `incident` and `role`. */
-  readonly groupsIncidents?: boolean;
   readonly now: Date;
   /** How far `now`, and the times of the findings, are ahead of the clocks of most nodes. */
   readonly clockErrorMs?: number;

@@ -11,7 +11,6 @@ import { isAbsence, isHarm, isLateness } from '../../core/finding-kinds.js';
 import { allExceptions, type ExceptionSwitch, holds } from '../../core/exceptions.js';
 import type { Receipt } from '../../records/receipts.js';
 import { receiverNameOf, sinkIdOf } from './addresses.js';
-import type { Conventions } from './conventions.js';
 import {
   absenceAwaitsLateNodes,
   lostPlaceAwaitsItsChecks,
@@ -29,7 +28,6 @@ import { Spacing } from './spacing.js';
 import { addedKeyOf, type CountsByKey, type KeyChange, keyOf, maxProblems, type ToldCounts } from './told-counts.js';
 
 export interface Senders {
-  readonly conventions: Conventions;
   readonly routing: Routing;
   readonly zoneOf: (node: NodeId) => string | undefined;
   /** Senders take turns. Returns how long this node waits for the senders that come before it for the given finding. */
@@ -161,8 +159,8 @@ export class NotificationPlan {
   }
 
   /** The announced problems as they are now, for receivers that need repetitions. */
-  firingItems(conventions: Conventions, receivers: readonly string[]): MessageItem[] {
-    return [...this.#incidents(conventions)].flatMap((incident) => {
+  firingItems(receivers: readonly string[]): MessageItem[] {
+    return [...this.#incidents()].flatMap((incident) => {
       const told = [incident.cause, ...incident.victims].filter(({ isTold }) => isTold);
       const summaryOf = summariesIn(incident);
       const except = incident.cause.leftOut(receivers);
@@ -171,9 +169,9 @@ export class NotificationPlan {
   }
 
   /** Returns the open incidents for a new destination, unless another sender has already sent them there. */
-  catchUp(sink: Addressee, routing: Routing, conventions: Conventions, nowMs: number): Announcement[] {
+  catchUp(sink: Addressee, routing: Routing, nowMs: number): Announcement[] {
     // A victim that the other destinations know by a message of its own gets no further message if it outlasts its cause.
-    return [...this.#incidents(conventions, ({ hasOwnMessage }) => hasOwnMessage)].flatMap((incident) => {
+    return [...this.#incidents(({ hasOwnMessage }) => hasOwnMessage)].flatMap((incident) => {
       const { cause, victims } = incident;
       const told = [cause, ...victims].filter(({ isTold, problem }) => isTold && problem.state !== 'ended');
       const isSelected = routing
@@ -195,14 +193,14 @@ export class NotificationPlan {
   }
 
   /** Returns the messages that a destination is owed, as far as this node follows their problems. */
-  restate(sink: Addressee, owed: (key: string) => Receipt | undefined, conventions: Conventions): Restatement[] {
+  restate(sink: Addressee, owed: (key: string) => Receipt | undefined): Restatement[] {
     const due = new Map(
       [...this.#news.values()].flatMap((news) => news.debtTo(sink, owed).map((one) => [news, one] as const)),
     );
     if (due.size === 0) return [];
     // A receiver for people is owed only messages about causes, even if the problem has since become a victim.
     const standsAlone = (news: ProblemNews): boolean => due.has(news) && sink.receiver.getsEveryFinding !== true;
-    return [...this.#incidents(conventions, standsAlone)].flatMap((incident) =>
+    return [...this.#incidents(standsAlone)].flatMap((incident) =>
       [incident.cause, ...incident.victims].flatMap((news): Restatement | [] => {
         const receipt = due.get(news);
         if (receipt === undefined) return [];
@@ -240,12 +238,12 @@ export class NotificationPlan {
     this.#follow(open, senders, nowMs);
     const hasLateNodes = open.some(({ state, finding }) => state === 'firing' && isLateness(finding));
     const ready: Waiting[] = [];
-    for (const incident of this.#incidents(senders.conventions)) {
+    for (const incident of this.#incidents()) {
       const { cause, victims } = incident;
       shareSpacing(incident);
-      cause.planAsCause(victims, senders.conventions, senders.routing, nowMs);
+      cause.planAsCause(victims, senders.routing, nowMs);
       for (const victim of victims) victim.planAsVictim(cause, nowMs);
-      const awaitsCause = senders.conventions.awaitsCause(cause.finding);
+      const awaitsCause = cause.finding.awaitsCause === true;
       const awaitsOthers = holds(absenceAwaitsLateNodes, { cause: cause.finding, hasLateNodes }, this.#exceptions);
       const awaitsHarm = [warningAwaitsConfirmation, lostPlaceAwaitsItsChecks].some((exception) =>
         holds(exception, incident, this.#exceptions),
@@ -264,7 +262,7 @@ export class NotificationPlan {
     const dueKinds = new Set(waiting.filter((item) => this.#dueAt(item, senders) <= nowMs).map(kindOf));
     const awaitsFirstLeads = ({ incident: { cause } }: Waiting): boolean =>
       !cause.isTold &&
-      senders.conventions.awaitsCause(cause.finding) &&
+      cause.finding.awaitsCause === true &&
       nowMs - (cause.pending?.sinceMs ?? Number.NEGATIVE_INFINITY) < notificationTimes.firstLeadsMs;
     const mayJoin = (item: Waiting): boolean =>
       dueKinds.has(kindOf(item)) && item.readyMs <= nowMs + notificationTimes.settleMs && !awaitsFirstLeads(item);
@@ -312,10 +310,10 @@ export class NotificationPlan {
     for (const news of this.#news.values()) news.observe(nowMs);
   }
 
-  #incidents(conventions: Conventions, standsAlone = (_: ProblemNews): boolean => false): Iterable<Incident> {
+  #incidents(standsAlone = (_: ProblemNews): boolean => false): Iterable<Incident> {
     const incidents = new Map<ProblemNews, Incident>();
     for (const news of this.#news.values()) {
-      const direct = conventions.staysWithCause(news.problem) && !standsAlone(news) ? this.#causeOf(news) : news;
+      const direct = standsAlone(news) ? news : this.#causeOf(news);
       const cause = direct !== news && this.#causeOf(direct) === direct ? direct : news;
       const incident = incidents.get(cause) ?? { cause, victims: [] };
       incidents.set(cause, incident);

@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
 import { DeliveryError } from './delivery-queue.js';
 import { type FakeReceiver, SenderNetwork } from './notifier.fixture.js';
-import { notificationsKind } from '../../records/notification-records.js';
 import { turnMs } from './turns.js';
 
 const both = 'http://chat,http://other';
@@ -264,22 +263,6 @@ describe('Alertmanager', () => {
     network.receivers.chat.recover();
     await network.run(180);
     expect(failureReason()).toBeNull();
-  });
-
-  it('gets the labels of the last release while one of its senders is in the network', async () => {
-    const network = await SenderNetwork.start(1, 'alertmanager:http://chat');
-    const lastLabels = () =>
-      network.receivers.chat.messages.at(-1)?.items.map(({ status, labels }) => [status, labels?.['id']]);
-    network.publish('b', notificationsKind, []);
-    network.findings = [disk('warning')];
-    await network.run(90);
-    expect(lastLabels()).toEqual([['begun', undefined]]);
-    network.nodes.delete('b');
-    await network.run(2);
-    expect(lastLabels()).toEqual([
-      ['begun', 'a'],
-      ['ended', undefined],
-    ]);
   });
 
   it.each(['alive', 'failed'] as const)('does not keep a silenced alert firing if its node is %s', async (state) => {

@@ -4,11 +4,11 @@ import type { NodeId } from '@starling/gossip';
 import { followStalls } from '@starling/runtime';
 import type { Route } from '../../core/policy/sections/routes.js';
 import type { FeatureContext, KnownNetwork, OwnNode } from '../../core/feature.js';
+import { kindOf } from '../../core/finding-kinds.js';
 import type { FindingResults, Needs } from '../../core/needs.js';
 import { majorityClockOf } from '../../core/replicated/member-entries.js';
 import { receiverNameOf, type Sink, sinkIdOf } from './addresses.js';
 import { LostSenders, mayBeOfBrokenLine } from './broken-line.js';
-import { presentConventions } from './conventions.js';
 import { type Delivery, DeliveryError, type QueuedItem, queueLimits } from './delivery-queue.js';
 import type { Heartbeat } from './heartbeat.js';
 import { linesOf, type Notification, type MessageContext } from './message.js';
@@ -78,7 +78,6 @@ export class Notifier {
   #sendsFromMs: number;
   #restsUntilMs = 0;
   #view: SenderView | undefined;
-  #conventions = presentConventions;
   #routing: Routing | null = null;
   #published: SenderState | null = null;
   readonly #changes = new StateChanges();
@@ -171,7 +170,6 @@ export class Notifier {
     const view = senderViewOf(self.id, network, this.#options.clock.now().wallMs);
     this.#view = view;
     this.#restsUntilMs = this.#nowMs + restingIntervalMs;
-    this.#conventions = view.conventions;
     this.#senderDelay.keepOnly(view.senders);
     this.onTick();
     const isStale = this.#wakeUp.isViewStale(self.id, () => network.statuses(), this.#nowMs);
@@ -237,7 +235,7 @@ export class Notifier {
     const { self, pageUrl, clock } = this.#options;
     const now = new Date(clock.now().wallMs);
     const clockErrorMs = clock.errorMs?.() ?? 0;
-    return { cluster: self.cluster, sender: self.name, pageUrl, ...this.#conventions.labels, now, clockErrorMs };
+    return { cluster: self.cluster, sender: self.name, pageUrl, now, clockErrorMs };
   }
 
   /** True if something has failed, and no destination is known to work. An empty queue proves nothing. */
@@ -259,22 +257,24 @@ export class Notifier {
     }
   }
 
-  #turnOf(finding: Finding): string {
-    return this.#conventions.turnOf(finding);
+  /**
+   * Returns the key from which the order of the senders is derived (turns.ts). All incidents have one order, because two
+   * senders may see different causes for a moment.
+   */
+  #turnOf({ cause }: Finding): string {
+    return kindOf(cause).isLocal === true ? cause : 'incident';
   }
 
-  #enqueue({ nodeOf, zoneOf, conventions, stallMsOf }: SenderView): void {
+  #enqueue({ nodeOf, zoneOf, stallMsOf }: SenderView): void {
     const { wallMs } = this.#options.clock.now();
     const extraTurnMs = this.#turns.longestExtraMs(stallMsOf);
     const senders = {
       zoneOf,
-      conventions,
       routing: (this.#routing = new Routing(this.#outlets.receiverNames, this.#options.routes(), nodeOf)),
       turnDelayMsOf: (finding: Finding) => this.#turns.delayMs(this.#turnOf(finding), stallMsOf),
       extraTurnMs,
       hasStalledSince: (sinceMs: number) => extraTurnMs > 0 || this.#wakeUp.hasPausedSince(sinceMs),
-      accepts: (finding: Finding) =>
-        conventions.isAnnounced(finding) && this.#outlets.all.some(({ sink }) => accepts(sink, finding)),
+      accepts: (finding: Finding) => this.#outlets.all.some(({ sink }) => accepts(sink, finding)),
     };
     for (const { queue, debts } of this.#outlets.all)
       // Take the queued counters back, so that the plan sends an update if the other sender's alert has said less.
@@ -311,7 +311,7 @@ export class Notifier {
       (item) => this.#isOutdated(item),
       (owed) => [
         ...this.#plan
-          .restate(sink, owed, this.#conventions)
+          .restate(sink, owed)
           .map(({ announcement, receipt }) => ({ announcement: this.#withExplainedEnd(announcement), receipt })),
         ...this.#outlets.owedEnds
           .restate(sinkIdOf(sink), owed)
@@ -324,7 +324,7 @@ export class Notifier {
   /** Gives a destination that was added or corrected the incidents that the other destinations already know. */
   #tellNewOutlets(routing: Routing): void {
     for (const { sink, queue } of this.#newOutlets)
-      for (const announcement of this.#plan.catchUp(sink, routing, this.#conventions, this.#nowMs)) {
+      for (const announcement of this.#plan.catchUp(sink, routing, this.#nowMs)) {
         // An acknowledgement opens no alert, so it does not make up for the first message.
         const isSameAlert = ({ announcement: { finding, note } }: QueuedItem): boolean =>
           finding.key === announcement.finding.key && note !== 'acknowledged';
@@ -363,14 +363,7 @@ export class Notifier {
   #remind(): void {
     const reminded = this.#outlets.all.filter(({ sink }) => sink.receiver.needsReminders === true);
     if (reminded.length === 0) return;
-    if (
-      !this.#reminders.update(
-        this.#plan.firingItems(this.#conventions, this.#receiverNames),
-        this.#context,
-        this.#nowMs,
-      )
-    )
-      return;
+    if (!this.#reminders.update(this.#plan.firingItems(this.#receiverNames), this.#context, this.#nowMs)) return;
     for (const { sink, queue } of reminded)
       queue.remind(
         this.#reminders.message(

@@ -101,7 +101,7 @@ export class Outlets {
     return [...this.all.map(({ sink }) => sink), ...this.#foreignSinks].map(({ name }) => receiverNameOf(name));
   }
 
-  /** Learns which destinations the other senders have. A sender of an earlier release states none. */
+  /** Learns which destinations the other senders have. */
   update(view: SenderView, network: Pick<KnownNetwork, 'record'>, nowMs: number): void {
     const sinksOf = (sender: NodeId): Addressee[] => network.record(receiptsKind, sender)?.sinks.map(addresseeOf) ?? [];
     const idOf = (sink: Addressee): string => sinkIdOf(sink).slice(0, receiptLimits.maxSinkNameBytes);

@@ -29,7 +29,7 @@ export interface KnownPage {
 }
 
 export async function learnPageAddress(
-  context: FeatureContext<ValidSettingValues<typeof pageSettings>> & Needs<'noteLapse' | 'nodesWithout'>,
+  context: FeatureContext<ValidSettingValues<typeof pageSettings>> & Needs<'noteLapse'>,
 ): Promise<KnownPage> {
   const replica = await replicateOperatorEntry(context, pageKind);
   const describe = (): PageResponse => ({ ...replica.describe(), url: addressIn(replica.entries())?.url ?? null });

@@ -9,7 +9,6 @@ import { isHarm, isOutage, kindOf } from '../../core/finding-kinds.js';
 import { type ExceptionSwitch, holds } from '../../core/exceptions.js';
 import { type Receipt, receiptCounterOf } from '../../records/receipts.js';
 import { sinkIdOf } from './addresses.js';
-import type { Conventions } from './conventions.js';
 import { confirmationIsNotWorse, guessedVictimIsNews, movedHarmIsNews, predictedHarmIsNoNews } from './exceptions.js';
 import { Flapping } from './flapping.js';
 import { isUntold } from './missed-faults.js';
@@ -122,7 +121,7 @@ export class ProblemNews {
   #lastToldCause: ProblemNews | null = null;
   /**
    * True if this node has seen the problem stand alone before it had a message of its own. Only such a problem causes
-   * an update when it becomes a victim, since senders of 0.2.0 give every victim a message of its own.
+   * an update when it becomes a victim, since the message about any other problem may have named its cause.
    */
   #wasToldApart = false;
 
@@ -272,7 +271,7 @@ export class ProblemNews {
   }
 
   /** Plans the message about an incident that has this problem as its cause, with or without victims. */
-  planAsCause(victims: readonly ProblemNews[], conventions: Conventions, routing: Routing, nowMs: number): void {
+  planAsCause(victims: readonly ProblemNews[], routing: Routing, nowMs: number): void {
     const alerting = [this, ...victims].filter(({ isAlerting }) => isAlerting).map(({ finding }) => finding);
     const state = this.#stateOfIncident(victims, alerting.length > 0);
     if (state === 'alerting') {
@@ -280,7 +279,7 @@ export class ProblemNews {
       this.#mayBeFormerVictim &&= this.isListed || this.problem.cause !== null;
       if (!this.isTold) this.#namedAtRisk = { names: this.finding.atRisk ?? [], atMs: nowMs };
     }
-    this.#wasToldApart = conventions.staysWithCause(this.problem) && (this.#wasToldApart || !this.hasOwnMessage);
+    this.#wasToldApart ||= !this.hasOwnMessage;
     const present: Present = {
       ...this.#presentAs('cause', state),
       isMuted: this.#isMuted && victims.every((victim) => victim.#isMuted || victim.problem.state === 'ended'),
@@ -291,7 +290,7 @@ export class ProblemNews {
       isMissed: this.isMissed,
       isAcknowledged: this.finding.acknowledged !== undefined,
     };
-    const affected = this.isListed && this.#mayBeFormerVictim && conventions.staysWithCause(this.problem);
+    const affected = this.isListed && this.#mayBeFormerVictim;
     const told = { ...this.#told, affected };
     const repeatMs = routing.select([this.finding, ...alerting], this.severity);
     const reasons = routing.receivers.map((name) =>
@@ -421,7 +420,7 @@ export class ProblemNews {
 
   #noteSeverity(severity: Finding['severity']): void {
     const { finding } = this;
-    // Notify again when a warning becomes critical. As in earlier releases, a finding that is no condition and is
+    // Notify again when a warning becomes critical. All senders must count alike: a finding that is no condition and is
     // critical from its start does not use the counter `critical`.
     if (severity === 'warning') this.#wasSuspected = false;
     else this.#wasSuspected ||= finding.suspicion !== undefined;

@@ -31,7 +31,7 @@ export interface Receiver {
    */
   readonly addressError?: (url: URL) => string | null;
   /**
-   * Like `addressError`, for a mistake that earlier releases accepted. A node with such a URL starts and reports the
+   * Like `addressError`, for a mistake that an existing `node.env` may hold. A node with such a URL starts and reports the
    * mistake, so that an upgrade needs no action. Only the commands that set a new address reject the URL.
    */
   readonly addressWarning?: (url: URL) => string | undefined;

@@ -11,7 +11,7 @@ it('Alertmanager keeps the alert of a muted cause for as long as the cause has a
   const victim: MessageItem = { finding: findingOf('web', 'check-down'), status: 'begun', incident };
   const reminders = new Reminders();
   const statusOfCauseWith = (items: readonly MessageItem[]): string | undefined => {
-    reminders.update(items, { cluster: 'starling', hasOldSenders: false }, 0);
+    reminders.update(items, { cluster: 'starling' }, 0);
     return reminders.message(({ finding }) => finding.key === redis.key)?.items[0].status;
   };
   expect([statusOfCauseWith([cause, victim]), statusOfCauseWith([cause])]).toEqual(['begun', 'ended']);

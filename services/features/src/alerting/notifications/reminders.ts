@@ -21,11 +21,7 @@ export class Reminders {
    * alert that is silenced in Starling is sent as resolved, because Alertmanager would otherwise keep notifying about
    * it. A cause that the policy mutes keeps firing while it has an alerting victim.
    */
-  update(
-    announced: readonly MessageItem[],
-    context: Pick<MessageContext, 'cluster' | 'hasOldSenders' | 'groupsIncidents'>,
-    nowMs: number,
-  ): boolean {
+  update(announced: readonly MessageItem[], context: Pick<MessageContext, 'cluster'>, nowMs: number): boolean {
     const [firing, silenced] = [new Map<string, MessageItem>(), new Set<string>()];
     const alertingCauseKeys = new Set(
       announced.flatMap(({ finding, incident }) => (finding.silence === undefined ? (incident?.causeKey ?? []) : [])),

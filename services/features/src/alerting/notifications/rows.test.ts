@@ -7,7 +7,7 @@ import { bodyLinesOf } from './presentation.js';
 import * as receivers from './receivers/index.js';
 
 const since = '2026-12-18T14:20:00Z';
-const context = { cluster: 'lab', sender: 'a', pageUrl: null, hasOldSenders: false, now: new Date(since) };
+const context = { cluster: 'lab', sender: 'a', pageUrl: null, now: new Date(since) };
 const address = new URL('https://receiver.example/?routing_key=k&chat_id=1&token=t&user=u');
 const command = `echo 'services: {my_app: {image: shop@sha256:${'ab'.repeat(32)}}}' | docker compose -f /srv/${'a'.repeat(280)}.yaml -f - up -d`;
 const note = 'The next plain up brings the new image back.';

@@ -4,7 +4,6 @@ import type { NodeId } from '@starling/gossip';
 import type { KnownNetwork } from '../../core/feature.js';
 import { notificationsKind, senderKind, type SenderState } from '../../records/notification-records.js';
 import { recentStalls, stallsKind } from '../../records/stalls.js';
-import { type Conventions, conventionsOf } from './conventions.js';
 
 /** A sender that has fallen silent may only be stalled. For this long it keeps its claims. */
 const maxSilenceSeconds = 45;
@@ -29,7 +28,6 @@ export interface SenderView {
   readonly stallMsOf: (sender: NodeId) => number;
   /** True if a node has fallen silent without a farewell, as all nodes behind a dead line do. */
   readonly hasAbsentNodes: boolean;
-  readonly conventions: Conventions;
 }
 
 export function senderViewOf(
@@ -68,7 +66,6 @@ export function senderViewOf(
     claims,
     stallMsOf,
     hasAbsentNodes: others.some(({ state }) => state === 'suspect' || state === 'failed'),
-    conventions: conventionsOf(senders, network),
   };
 }
 

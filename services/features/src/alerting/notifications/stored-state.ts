@@ -15,17 +15,14 @@ export interface StoredState {
   readonly announced: readonly KnownProblem[];
   /** The notifications that are still queued, by the name of their destination. */
   readonly queues: Readonly<Record<string, readonly StoredItem[]>>;
-  /** What each receiver has taken. Release 0.6.0 neither writes nor keeps this field. */
+  /** What each receiver has taken. Absent in the files of releases up to 0.6.0. */
   readonly receipts?: readonly Receipt[];
   /** When each destination last took a message from this node, by the name of the destination. */
   readonly takenAtMs?: Readonly<Record<string, number>>;
 }
 
 export interface StoredItem extends QueuedItem {
-  /**
-   * False if this node has delivered the notification to another destination. After a rollback to release 0.6.0, only
-   * that node sends the notification, and the other nodes drop their copies.
-   */
+  /** False if this node has delivered the notification to another destination. */
   readonly isUndelivered?: boolean;
 }
 

@@ -62,7 +62,7 @@ export async function startWelcome(
     if (welcomed.has(hash)) return;
     const now = new Date(clock.now().wallMs);
     const pageUrl = currentPageUrl();
-    const origin = { cluster: self.cluster, sender: self.name, pageUrl, hasOldSenders: false };
+    const origin = { cluster: self.cluster, sender: self.name, pageUrl };
     try {
       await transport.send(
         sink,

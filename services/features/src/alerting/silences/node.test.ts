@@ -71,7 +71,6 @@ async function start(files = new Map<string, string>()) {
     findings: () => findings,
     problems: { open: () => [], ended: unused, interrupted: unused, resume: unused },
     exceptions: allExceptions,
-    nodesWithout: () => ['web', 'db'],
     isRevoked: (id) => revoked.has(id),
   });
   onTestFinished(() => feature.stop?.());
@@ -120,9 +119,9 @@ it('a zone is muted when each of its nodes has a silence, until the first one en
   expect(node.reviewed()[4]?.silence?.until).toBe('2026-12-23T01:00:00.000Z');
 });
 
-it('a finding stays, with its silence, until the silence ends; and old senders are named', async () => {
+it('a finding stays, with its silence, until the silence ends', async () => {
   const node = await start();
-  expect((await node.add({ node: 'web-1', reason: 'new disk', for: '7d' })).oldSenders).toEqual(['db-1']);
+  await node.add({ node: 'web-1', reason: 'new disk', for: '7d' });
   expect(node.reviewed()).toHaveLength(findings.length);
   expect(node.reviewed()[0]?.silence).toMatchObject({
     reason: 'new disk',

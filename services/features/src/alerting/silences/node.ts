@@ -21,14 +21,11 @@ import type { Replica } from '@starling/network/replicated';
 import { readBoolean, setting } from '@starling/runtime';
 import { findingKinds } from '../../core/finding-kinds.js';
 import { rulesKind } from '../../core/rules/rules-record.js';
-import { ownerSelectorOf } from '../../core/policy/owner-selector.js';
 import type { Feature, FeatureContext } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
-import { currentViewOf, type Finder, finderViewOf } from '../../core/finder.js';
+import { currentViewOf, type Finder } from '../../core/finder.js';
 import { agreedEntrances } from '../../records/entrances/agreed.js';
 import { allFormerNamesOf } from '../../records/entrances/former-names.js';
-import { entrancesKind } from '../../records/entrances/record.js';
-import { notificationsKind, receiversKind } from '../../records/notification-records.js';
 import { majorityClockOf, replicateMemberEntries } from '../../core/replicated/member-entries.js';
 import { acknowledgementCheckMs, Acknowledgements } from './acknowledgements.js';
 import { MuteAnnouncements, SilenceAnnouncements } from './announcements.js';
@@ -48,7 +45,7 @@ const settings = {
   ),
 } as const;
 
-type OwnNeeds = Needs<'policy' | 'noteLapse' | 'findings' | 'problems' | 'exceptions' | 'nodesWithout' | 'isRevoked'>;
+type OwnNeeds = Needs<'policy' | 'noteLapse' | 'findings' | 'problems' | 'exceptions' | 'isRevoked'>;
 type Context = FeatureContext & OwnNeeds;
 
 export const silencesFeature: Feature<typeof settings, OwnNeeds> = {
@@ -116,23 +113,15 @@ function silenceHandlers(context: Context, replica: Replica): Partial<RouteHandl
   const { self, network, clock, log } = context;
   const answer = (silences: readonly Silence[]): SilencesResponse => {
     const [asOf, nodes, findings] = [network.asOf(), network.statuses(), context.findings()];
-    const { nameOf } = finderViewOf({ asOf, nodes });
     const mutedBy = (silence: Silence): string[] =>
       attachSilences(findings, withCurrentRules([silence], findings), nodes).flatMap((one) =>
         one.silence?.id === silence.id ? one.key : [],
       );
-    // Senders of 0.2.0 ignore a silence that begins later.
-    const isScheduled = silences.some(({ since }) => Date.parse(since) > Date.parse(asOf.time) + 5_000);
-    let tooOld = isScheduled
-      ? nodes.flatMap(({ id }) => (network.record(receiversKind, id) ? [] : id))
-      : context.nodesWithout(silencesKind.number);
-    // The release that introduced entrances is also the first whose silences select namespaces.
-    if (silences.some(({ label }) => ownerSelectorOf(label) !== null))
-      tooOld = context.nodesWithout(entrancesKind.number);
     return {
       asOf,
       silences: silences.map((silence) => ({ ...silence, findings: mutedBy(silence) })),
-      oldSenders: tooOld.filter((id) => network.record(notificationsKind, id) !== undefined).map(nameOf),
+      // The command line of release 0.9.0 requires this field.
+      oldSenders: [],
     };
   };
   const current = (): Silence[] => silencesOf(replica.entries(), context.isRevoked);

@@ -49,7 +49,6 @@ export interface Acknowledgement extends Pick<SilenceValue, 'by' | 'client' | 'p
 }
 
 const keyIdBytes = 16;
-/** Release 0.2.0 repeats entries with the last two states, but ignores them. */
 const states = { cancelled: 0, active: 1, scheduled: 2, acknowledgement: 3 } as const;
 
 /** Encodes a silence, or a cancellation if `value` is null. */
@@ -113,7 +112,7 @@ export function describeEntry({ value }: { readonly value: Uint8Array }): string
   return `the silence of ${printable(filters.join(' on '))}`;
 }
 
-/** Reads the API client and the person that made the request. Silences from older releases lack these fields. */
+/** Reads the API client and the person that made the request. A stored silence of an early release lacks these fields. */
 function readRequester(reader: Reader): Pick<SilenceValue, 'client' | 'person'> {
   const client = { name: reader.text(maxSilenceTextBytes), key: toHex(reader.bytes(keyIdBytes)) };
   if (reader.failed) return {};

@@ -40,8 +40,7 @@ export interface Grouping {
   readonly inhibited: readonly Finding[];
 }
 
-/** Programs for release 0.4.0 give the parts of `history` as options of their own. */
-export interface GroupingOptions extends Partial<Omit<GroupingContext, 'graph'>>, Partial<NodeHistory> {
+export interface GroupingOptions extends Partial<Omit<GroupingContext, 'graph'>> {
   readonly kindOf: KindOf;
   readonly nameOf?: (node: NodeId) => string;
   /** The present Unix time. Without it, no fault counts as new. */
@@ -96,7 +95,7 @@ export const groupingExceptions = [
 
 export function groupFindings(all: readonly Finding[], graph: Graph, options: GroupingOptions): Grouping {
   const { kindOf, nowMs = Number.POSITIVE_INFINITY, nameOf = String, exceptions = allExceptions } = options;
-  const { history = { ...noHistory, ...options }, isSilenced = (): boolean => false } = options;
+  const { history = noHistory, isSilenced = (): boolean => false } = options;
   const context: GroupingContext = { graph, history, isSilenced, exceptions };
   const confirmed = withoutConfirmedSuspicions(faultsOf(all, kindOf), graph);
   const rated = withAnnouncedAbsences(withServedClients(confirmed, nameOf, context), graph);

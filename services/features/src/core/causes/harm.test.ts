@@ -1,6 +1,7 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { balanced, closed, database, group, groupWith, learned } from './cases.fixture.js';
+import { noHistory } from './fault.js';
 import { findingAbout, graphOf } from './graph.fixture.js';
 import type { Need } from './subject.js';
 
@@ -32,7 +33,7 @@ it('another server lowers only the end of a port or unit, and only once', () => 
 
 it('a served crash is critical again if its exception is switched off and its clients are forgotten', () => {
   const [served] = group([closed('port/a/80')], balanced());
-  const options = { previous: () => served, exceptions: { allows: () => false } };
+  const options = { history: { ...noHistory, previous: () => served }, exceptions: { allows: () => false } };
   expect(groupWith([closed('port/a/80')], graphOf({}), options)[0]?.severity).toBe('critical');
 });
 

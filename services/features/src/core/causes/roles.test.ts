@@ -14,6 +14,7 @@ import {
   shopWith,
   withoutSubject,
 } from './cases.fixture.js';
+import { noHistory } from './fault.js';
 import { findingAbout, graphOf } from './graph.fixture.js';
 import { groupFindings } from './grouping.js';
 
@@ -70,8 +71,9 @@ it('a stop without victims says whether it was requested, or only planned', () =
 describe('a suspicion', () => {
   it('without victims stays listed only if it is a requested stop that people know of', () => {
     const stop = closed(database, 0, { suspicion: 'planned', ...onRequest });
-    expect(groupWith([stop], shop, { isAnnounced: () => true })).toHaveLength(1);
-    expect(groupWith([suspected(database)], shop, { isAnnounced: () => true })).toEqual([]);
+    const history = { ...noHistory, isAnnounced: () => true };
+    expect(groupWith([stop], shop, { history })).toHaveLength(1);
+    expect(groupWith([suspected(database)], shop, { history })).toEqual([]);
   });
 
   it('is critical only with a critical victim that alerts', () => {

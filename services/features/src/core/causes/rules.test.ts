@@ -14,6 +14,7 @@ import {
   recovering,
   shopWith,
 } from './cases.fixture.js';
+import { noHistory } from './fault.js';
 import type { Graph } from './graph.js';
 import { findingAbout, graphOf, startMs } from './graph.fixture.js';
 import { groupFindings } from './grouping.js';
@@ -342,7 +343,10 @@ describe('severity follows harm', () => {
   it('so a stop that has lost its victims stays a note', () => {
     const stop = closed(database, 0, { suspicion: 'planned', evidence: { ended: 'on-request' } });
     const listed = (wasListed: boolean) =>
-      groupFindings([stop], graphOf({}), { kindOf, previous: () => (wasListed ? stop : undefined) }).findings;
+      groupFindings([stop], graphOf({}), {
+        kindOf,
+        history: { ...noHistory, previous: () => (wasListed ? stop : undefined) },
+      }).findings;
     expect([listed(false), listed(true)]).toMatchObject([[], [{ isQuiet: true }]]);
   });
 
@@ -373,7 +377,10 @@ describe('severity follows harm', () => {
 
   it('so a crash stays a warning after the edges of its former clients are forgotten', () => {
     const [served] = group([closed('port/a/80')], balanced());
-    const { findings } = groupFindings([closed('port/a/80')], graphOf({}), { kindOf, previous: () => served });
+    const { findings } = groupFindings([closed('port/a/80')], graphOf({}), {
+      kindOf,
+      history: { ...noHistory, previous: () => served },
+    });
     expect(findings).toEqual([served]);
   });
 

@@ -23,7 +23,7 @@ import { withStatement, withText } from '../finder.js';
 export interface IncidentStep extends Pick<Finding, 'severity' | 'text' | 'statement' | 'evidence'> {
   /** Time since the start of the incident. */
   readonly afterMs: number;
-  /** Absent in a step that release 0.5.0 or earlier has stored. */
+  /** Absent in the incident logs of releases up to 0.5.0. */
   readonly cause?: string;
 }
 

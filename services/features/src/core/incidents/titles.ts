@@ -56,7 +56,7 @@ function isOverOrRecovering(harm: Problem | undefined, cause: Problem): boolean 
   return harm === undefined || (harm.finding.causeKey !== cause.finding.key && rootOf(harm) === rootOf(cause));
 }
 
-/** An entry that release 0.6.0 has stored lacks the revision, and keeps its title. */
+/** An entry in the incident log of release 0.6.0 lacks the revision, and keeps its title. */
 function isNewMessage({ notified }: Finding, before: Finding['notified']): boolean {
   return before === undefined || (notified?.revision ?? 0) > (before.revision ?? Number.POSITIVE_INFINITY);
 }

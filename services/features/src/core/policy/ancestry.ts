@@ -23,12 +23,12 @@ interface Trailer {
 const noTrailer: Trailer = { ancestors: [], additions: new Uint8Array() };
 const maxAncestors = 32;
 const digestBytes = 4;
-/** Released nodes take this many bytes beyond the largest policy, which is enough for one ancestor. */
+/** The record has room for this many bytes beyond the largest policy, which is enough for one ancestor. */
 const spareBytes = 13;
 /** The first policy of a network names this ancestor. */
 const noPolicy: Ancestor = { version: 0, digest: '00000000' };
 
-/** Returns the value of the entry that replaces `previous`. Released nodes ignore what follows the compressed text. */
+/** Returns the value of the entry that replaces `previous`. The ancestors follow the compressed text. */
 export function packSuccessor(
   text: string,
   previous: ReplicatedEntry | undefined,
@@ -49,7 +49,7 @@ export function packSuccessor(
 
 /**
  * Returns true if `next` certainly does not descend from `replaced`. The answer is false if the ancestors do not reach
- * back to the time of `replaced`, as with a policy of an earlier release, or on a node that has missed many edits.
+ * back to the time of `replaced`, as with a stored policy without ancestors, or on a node that has missed many edits.
  */
 export function hasCrossed(replaced: ReplicatedEntry, next: ReplicatedEntry): boolean {
   const ancestors = ancestorsOf(next);

@@ -140,7 +140,7 @@ function rejectForeignFields(fields: Fields, { protocol }: CheckTarget): void {
   }
 }
 
-/** Returns only the fields that are set, so that a check without them has the id that release 0.2.0 computes. */
+/** Returns only the fields that are set, so that a check keeps the id of its stored results and of other probers. */
 function readOptionalFields(fields: Fields): Pick<ServiceCheck, 'absent' | 'headers' | 'secret' | 'skipsVerification'> {
   const absent = readText(fields, 'absent')?.normalize();
   const secret = readText(fields, 'secret');

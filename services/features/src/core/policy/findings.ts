@@ -1,7 +1,7 @@
 /** Reports the errors and the doubts of the network-wide policy. */
 import { inState, listOf, unableTo } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
-import { notificationsKind, receiversKind } from '../../records/notification-records.js';
+import { receiversKind } from '../../records/notification-records.js';
 import { SustainedSet } from '../../platform/sustained.js';
 import { rulesKind } from '../rules/rules-record.js';
 import { type Doubt, findDoubts } from './doubts.js';
@@ -74,11 +74,9 @@ export class DoubtWatcher {
 }
 
 function doubtsInView(policy: Policy, { nodes, record }: FinderView): Doubt[] {
-  // A sender of release 0.2.0 does not publish its receivers, and sends every incident.
-  const hasOldSender = nodes.some(({ id }) => record(notificationsKind, id) && !record(receiversKind, id));
   return findDoubts(policy, {
     nodes,
-    receivers: hasOldSender ? undefined : nodes.flatMap(({ id }) => record(receiversKind, id) ?? []),
+    receivers: nodes.flatMap(({ id }) => record(receiversKind, id) ?? []),
     rules:
       policy.windows.length + policy.mutes.length === 0
         ? []

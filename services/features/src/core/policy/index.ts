@@ -5,7 +5,6 @@ export { maxPolicyBytes, packPolicy, unpackPolicy } from './packing.js';
 export { hasContent, type Policy, readPolicy } from './policy.js';
 export { maxPackedPolicyBytes, policyEntryKey, policyKind, type PolicyStatus } from './record.js';
 export { zoneRulesDigestOf } from '../../platform/time-zones.js';
-export { findItemsAfterRelease } from './released-items.js';
 export { policySchema } from './schema.js';
 export { addCheck, addMute, copyItem, type Item, removeCheck, removeMute, removeRule, setRule } from './editing.js';
 export { findDoubts } from './doubts.js';

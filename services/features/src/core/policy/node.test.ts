@@ -58,7 +58,7 @@ async function start(path: string | null = null) {
     },
     new MemoryDirectory(time),
   );
-  const feature = await policyFeature.start({ ...context, nodesWithout: () => ['old'] });
+  const feature = await policyFeature.start(context);
   onTestFinished(() => feature.stop?.());
   const handlers = feature.handlers as RouteHandlers;
   return {
@@ -117,7 +117,7 @@ describe('a signed policy', () => {
     expect(node.texts()).toEqual([expect.stringMatching(/in full on self: check queue: .*\(line 3\)$/)]);
     expect(await node.describe()).toMatchObject({
       appliedBy: 0,
-      pending: [{ reason: 'error' }, { name: 'old', reason: 'too-old' }, { name: 'other', reason: 'unconfirmed' }],
+      pending: [{ reason: 'error' }, { name: 'old', reason: 'unconfirmed' }, { name: 'other', reason: 'unconfirmed' }],
     });
   });
 

@@ -62,8 +62,7 @@ const settings = {
   ),
 } as const;
 
-type OwnNeeds = Needs<'nodesWithout'>;
-type Context = FeatureContext<ValidSettingValues<typeof settings>> & OwnNeeds;
+type Context = FeatureContext<ValidSettingValues<typeof settings>>;
 type PendingNode = PolicyResponse['pending'][number];
 
 /** The Helm chart mounts its value `policy` here. */
@@ -79,7 +78,7 @@ const rejectionTexts: Partial<Record<EntryRejection, string>> = {
 
 const publishedFindings: Finder = derived((view) => [...policyFindings(view), ...lossFindings(view)]);
 
-export const policyFeature: Provider<typeof settings, OwnNeeds, Needs<'policy' | 'noteLapse'>> = {
+export const policyFeature: Provider<typeof settings, unknown, Needs<'policy' | 'noteLapse'>> = {
   settings,
   fallbacks: { policy: () => null, noteLapse: () => undefined },
   async start(context) {
@@ -208,19 +207,12 @@ async function addEntry(
 }
 
 function describePolicy(
-  {
-    self,
-    network,
-    machine,
-    nodesWithout,
-    settings: { policy: path, installation, helmRelease, operatorKeys },
-  }: Context,
+  { self, network, machine, settings: { policy: path, installation, helmRelease, operatorKeys } }: Context,
   own: OwnPolicy,
   replica: Replica,
 ): PolicyResponse {
   const ownStatus = own.status();
   const entry = signedPolicyOf(replica);
-  const tooOld = new Set(nodesWithout(policyKind.number));
   const members = network.statuses().filter((node) => node.state !== 'left' && runsMonitor(node));
   const statusOf = (id: NodeId): PolicyStatus | undefined =>
     id === self.id ? ownStatus : network.record(policyStatusKind, id);
@@ -230,7 +222,6 @@ function describePolicy(
     const pendingFor = (reason: PendingNode['reason'], error: string | null = null): PendingNode[] => [
       { id, name, reason, error },
     ];
-    if (tooOld.has(id)) return pendingFor('too-old');
     if (hasReceived && !status?.error) return [];
     if (state !== 'alive') return pendingFor('absent');
     if (hasReceived) return pendingFor('error', status?.error);

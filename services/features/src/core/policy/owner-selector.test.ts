@@ -20,7 +20,6 @@ it.each<[NodeSelector, boolean]>([
   [{ zone: ['a'] }, false],
 ])('the selector %j selects the owner: %s, and never selects more machines', (selector, isExpected) => {
   expect(isOwnerSelected(selector, owner, [machine])).toBe(isExpected);
-  // A sender of an earlier release compares every selector only with the labels of machines.
   expect(isSelected(selector, machine)).toBe(Object.keys(selector).join() === 'zone');
 });
 

@@ -1,8 +1,6 @@
 /**
  * The keys `namespace` and `labels.KEY` of a selector, which select findings by their Kubernetes namespace, and by the labels
- * of their namespace or workload. These keys stand among the labels of machines on purpose. A node of an earlier release then
- * finds no such machine, and neither routes nor mutes anything. With a new field instead, that node would skip the route, and
- * send every incident to the team's receiver.
+ * of their namespace or workload. These keys stand among the labels of machines.
  */
 import type { Owner } from '@starling/contract';
 import { type DocumentNode, fieldsOf, InvalidValue } from './document.js';

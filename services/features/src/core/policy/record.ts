@@ -38,7 +38,7 @@ export interface PolicyStatus {
   readonly watchesFile: boolean;
   /** False if the node is configured not to run service checks. */
   readonly runsChecks: boolean;
-  /** True if the node requests the public names of the sites of clusters. Releases up to 0.8.0 ignore this flag. */
+  /** True if the node requests the public names of the sites of clusters. */
   readonly requestsPublicSites?: boolean;
   /** Version of the newest policy that the node has received; empty if there is none. */
   readonly received: string;
@@ -112,7 +112,7 @@ export const policyStatusKind: RecordKind<PolicyStatus> = {
       error: reader.text(maxErrorBytes),
     };
     if (reader.failed) return null;
-    // Earlier releases end here, and ignore whatever follows.
+    // The record may end here, as in a stored bundle of an early release.
     const fromMs = reader.varintUpTo(maxZoneRulesStartMs);
     const digests = Array.from({ length: reader.varintUpTo(maxZones) }, () => reader.varintUpTo(2 ** 32 - 1));
     if (reader.failed) return status;

@@ -46,7 +46,7 @@ export function encodePages(text: string, isSettled: boolean): Uint8Array[] | nu
   );
 }
 
-/** Returns null for a refusal, which is also the answer of releases up to 0.7.0. */
+/** Returns null for a refusal. */
 export function decodePage(payload: Uint8Array): Page | null {
   const [status, isSettled, pageCount = 0] = payload;
   if (status !== statuses.answered || pageCount === 0 || pageCount > copyLimits.pages) return null;

@@ -128,7 +128,7 @@ it('an entry survives a restart of all on the disk of one node, which has it bef
   expect([network.keysAt(4), network.publishers()]).toEqual([['a'], [0, 1, 2]]);
 });
 
-it('nodes of an older release with the lowest ids do not keep others from repeating', async () => {
+it('nodes with the lowest ids that lack the kind do not keep others from repeating', async () => {
   const network = await createNetwork(0);
   for (let i = 0; i < 12; i++) await network.start(i, i < 5);
   await network.at(11).replica.put(note('a'), signer);

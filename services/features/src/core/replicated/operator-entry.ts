@@ -2,7 +2,7 @@
 import type { SeedsResponse } from '@starling/contract';
 import type { EntryRejection, operatorKeySettings } from '@starling/network/replicated';
 import type { ValidSettingValues } from '@starling/runtime';
-import { type ReplicatedEntry, runsMonitor } from '@starling/gossip/format';
+import { type ReplicatedEntry } from '@starling/gossip/format';
 import type { FeatureContext } from '../feature.js';
 import type { Needs } from '../needs.js';
 import type { ReplicatedKind } from './entries.js';
@@ -24,7 +24,7 @@ const rejectionTexts: Partial<Record<EntryRejection, string>> = {
 };
 
 export async function replicateOperatorEntry(
-  context: FeatureContext<ValidSettingValues<typeof operatorKeySettings>> & Needs<'nodesWithout' | 'noteLapse'>,
+  context: FeatureContext<ValidSettingValues<typeof operatorKeySettings>> & Needs<'noteLapse'>,
   kind: ReplicatedKind,
   options: Pick<ReplicaOptions, 'onChange' | 'describeLapse'> = {},
 ): Promise<OperatorEntry> {
@@ -41,16 +41,11 @@ export async function replicateOperatorEntry(
       const rejection = await replica.add(entry);
       return rejection === null ? null : (rejectionTexts[rejection] ?? rejection);
     },
-    describe: () => {
-      const tooOld = new Set(context.nodesWithout(kind.number));
-      return {
-        asOf: network.asOf(),
-        entries: Buffer.from(kind.encode(replica.entries())).toString('base64url'),
-        tooOld: network
-          .statuses()
-          .filter((node) => tooOld.has(node.id) && runsMonitor(node))
-          .map(({ id, name }) => ({ id, name })),
-      };
-    },
+    describe: () => ({
+      asOf: network.asOf(),
+      entries: Buffer.from(kind.encode(replica.entries())).toString('base64url'),
+      // The command line of release 0.9.0 requires this field.
+      tooOld: [],
+    }),
   };
 }

@@ -1,6 +1,6 @@
 /**
  * The facts of a node's conditions (PROTOCOL 4.8). The node takes them from the words that it has added itself, which no
- * rule can change. They have a record of their own, because the first releases reject a longer record of conditions.
+ * rule can change. They have a record of their own, because release 0.9.0 rejects a longer record of conditions.
  */
 import type { RecordKind } from '../../records/record-kind.js';
 import { codecOf, field } from '../../records/fields.js';
@@ -8,7 +8,7 @@ import { type Condition, type NamedFacts, publishedId } from './record.js';
 import { firstItems } from '../../records/shrinking.js';
 
 export interface ConditionFacts extends Required<Pick<Condition, 'id' | 'isTimeout' | 'culprit'>> {
-  /** The facts for the statement. A node of release 0.5.0 or earlier does not publish them. */
+  /** The facts for the statement. Stored bundles up to 0.5.0 lack these facts. */
   readonly named?: readonly { readonly name: string; readonly value: string }[];
 }
 
@@ -33,7 +33,7 @@ export const conditionFactsKind: RecordKind<readonly ConditionFacts[]> = {
     [{ id: 'memory-used', isTimeout: false, culprit: '', named: [{ name: 'value', value: '97.1 %' }] }],
   ],
   ...codecOf(field.extendedList<ConditionFacts, 'named'>(releasedField, maxConditions, { named: [namedField, []] })),
-  // Earlier releases accept no larger record.
+  // Release 0.9.0 accepts no larger record.
   maxBytes: field.list(releasedField, maxConditions).maxBytes,
 };
 

@@ -44,10 +44,7 @@ export function worstFirst(conditions: readonly Condition[], previousIds: readon
     .map(({ condition }) => condition);
 }
 
-/**
- * If there are too many conditions to publish, replaces the surplus by one condition that counts them. Older releases can show
- * this summary like any other condition.
- */
+/** If there are too many conditions to publish, replaces the surplus by one condition that counts them. */
 export function withOverflow(sorted: readonly Condition[]): readonly Condition[] {
   if (sorted.length <= limits.maxConditions) return sorted;
   const hidden = sorted.slice(limits.maxConditions - 1);

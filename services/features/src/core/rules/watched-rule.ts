@@ -240,7 +240,7 @@ export class WatchedRule {
 
   #formerIdOf({ name, attributes }: MetricDefinition, identity: Reading['identity']): string | undefined {
     const written = writtenLabelsOf(attributes);
-    // Release 0.7.0 has saved its conditions under the written labels.
+    // The stored conditions of release 0.7.0 have the written labels.
     if (written !== undefined) return metricId({ name, attributes: { ...attributes, ...written } });
     if (identity === undefined) return undefined;
     return [...this.#series].find(

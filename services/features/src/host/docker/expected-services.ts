@@ -27,7 +27,7 @@ interface Absence extends Pick<ContainerAbsence, 'trouble' | 'exitCode' | 'since
   readonly isOverdue: boolean;
   /** True while the absence is so new that a shutdown of the machine may be its reason. */
   readonly isRecent: boolean;
-  /** Refines the trouble `not-returned`. Release 0.5.0 must be able to read the stored trouble, so this is a separate field. */
+  /** Refines the trouble `not-returned`. The stored file has these two as separate fields. */
   readonly endedWithEngine?: boolean;
 }
 

@@ -6,9 +6,9 @@ import type { ExpectedService } from './expected-services.js';
 export interface StoredRuns {
   readonly bootId: string;
   readonly runs: readonly ContainerRun[];
-  /** Unlike the runs, these services outlast a boot. Release 0.4.0 did not write them. */
+  /** Unlike the runs, these services outlast a boot. Absent in the file of release 0.4.0. */
   readonly expected?: readonly ExpectedService[];
-  /** The ids of the containers that a shutdown of the engine would have ended. Release 0.5.0 did not write them. */
+  /** The ids of the containers that a shutdown of the engine would have ended. Absent in the files up to 0.5.0. */
   readonly exposedToShutdown?: readonly string[];
 }
 

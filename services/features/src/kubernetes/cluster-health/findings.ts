@@ -88,12 +88,12 @@ export function clusterHealthFindings(view: FinderView): FindingDraft[] {
     const findings = allParts.flatMap((part) => {
       const all = observations.filter((observation) => observation.part === part);
       const verdict = decideVerdict(all, { nowMs, roundMs: (all[0]?.windowMs ?? 0) / 2 });
-      // Released nodes already notify about the failures of the first three parts.
-      const isReleased = (clusterParts as readonly Part[]).includes(part);
+      // The failures of the first three parts always send a message.
+      const isMainPart = (clusterParts as readonly Part[]).includes(part);
       return [
         ...failures(part, all, verdict, nowMs, isOnlyMachine).map((finding) => ({
           ...finding,
-          ...quietIf({ 'partial-faults-only-shown': !isReleased && !isNotifying }),
+          ...quietIf({ 'partial-faults-only-shown': !isMainPart && !isNotifying }),
           ...(mayBeUpgrade(part, finding, nowMs) && { severity: 'warning' as const }),
         })),
         ...(isTrusted ? degradations(part, all, verdict, view) : []).map((finding) => ({

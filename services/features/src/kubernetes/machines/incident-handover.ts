@@ -11,16 +11,32 @@ import { completeFinding } from '../../core/finder.js';
 import { kindOf } from '../../core/finding-kinds.js';
 import { describeIncident, findIncident, type LoggedIncident } from '../../core/incidents/incident.js';
 import { type StateDeclaration, stored } from '../../core/state.js';
-import { type EndedIncident, outcomes, severities, subjectTypes } from '../../records/kubernetes/ended-incidents.js';
-import { machinesKind } from '../../records/kubernetes/machines-record.js';
 
 /** The fields that join a cause and its victims into one incident. */
 type Membership = Pick<Finding, 'role' | 'incident' | 'causeKey'>;
-type Summary = EndedIncident & Membership;
+
+const subjectTypes = ['node', 'pair', 'zone', 'network'] as const;
+const severities = ['warning', 'critical'] as const;
+const outcomes = ['resolved', 'replaced', 'removed', 'withdrawn', 'unknown'] as const;
+
+interface Summary extends Membership {
+  readonly id: string;
+  /** Unix times by the clock of the publisher. */
+  readonly startMs: number;
+  readonly endMs: number;
+  readonly outcome: (typeof outcomes)[number];
+  readonly severity: (typeof severities)[number];
+  readonly subjectType: (typeof subjectTypes)[number];
+  /** The id of the node that the finding was about; empty for another subject. */
+  readonly node: string;
+  readonly name: string;
+  readonly cause: string;
+  readonly findingId: string;
+  readonly title: string;
+  readonly text: string;
+}
 
 const maxIncidents = 1_000;
-/** A new node gets the records of all watchers within this time. */
-const settleMs = 2_000;
 const maxSummaryBytes = 500_000;
 
 /** The incident log has its own files, so this declaration gives only the form in which the summaries are handed on. */
@@ -51,27 +67,13 @@ const endedIncidents: StateDeclaration<readonly Summary[]> = {
 
 export function handOverIncidents(
   context: FeatureContext & Needs<'handOver' | 'loggedIncidents' | 'adoptIncidents'>,
-  scope: string,
 ): void {
-  const { network, loggedIncidents, adoptIncidents, clock, scheduler, self } = context;
+  const { loggedIncidents, adoptIncidents, clock } = context;
   const adopt = (copies: readonly (readonly Summary[])[]): void => {
     const lists = copies.map((copy) => copy.slice(0, maxIncidents));
     adoptIncidents(incidentsToAdopt(lists, loggedIncidents(), clock.now().wallMs));
   };
   context.handOver(endedIncidents, { current: () => summariesOf(loggedIncidents()), adopt });
-
-  // Release 0.7.0 has its summaries in a record instead. A pod without a lasting volume needs them during the upgrade.
-  let isDue = false;
-  network.onRecord(machinesKind, (_node, { ended = [] }) => {
-    if (isDue || ended.length === 0) return;
-    isDue = true;
-    scheduler.after(settleMs, () => {
-      isDue = false;
-      const others = network.statuses().filter(({ id, state }) => id !== self.id && state === 'alive');
-      const records = others.flatMap(({ id }) => network.record(machinesKind, id) ?? []);
-      adopt(records.filter((record) => record.scope === scope).map((record) => record.ended ?? []));
-    });
-  });
 }
 
 /** Returns the newest critical incidents, and then the newest warnings, as far as they fit. */

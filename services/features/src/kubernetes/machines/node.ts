@@ -40,7 +40,7 @@ export const machinesFeature: Feature<
     const { daemonSet, machineGrace, containers } = context.settings;
     const cluster = daemonSet === null ? undefined : context.machine.cluster(daemonSet);
     if (cluster === null) throw new FeatureStartError('STARLING_DAEMON_SET needs STARLING_MACHINE');
-    if (cluster !== undefined) handOverIncidents(context, cluster.scope);
+    if (cluster !== undefined) handOverIncidents(context);
     const watcher = cluster && watchMachines(context, cluster, machineGrace, containers !== 'off');
     const hasKubelet = context.machine.root !== '' && 'KUBERNETES_SERVICE_HOST' in process.env;
     let kubeletDisks: readonly Reading[] = [];

@@ -69,7 +69,7 @@ function creationOf({ kind, declaration }: DeclaredObject, atMs: number): Change
 }
 
 function reportOfChange(name: string, change: ChangeFacts, atMs: number): WorkloadReport {
-  // Watchers up to release 0.6.0 name no tool for a rollout without an author, and all watchers must agree on the reason.
+  // The reason names no tool for a rollout without an author, because watchers of release 0.9.0 must agree on its words.
   const worded: ChangeFacts =
     change.manager === '' && change.undo !== 'scale' ? { ...change, undo: '', argument: '' } : change;
   return { ...fact(name, 'changed', reasonOfChange(worded), atMs), facts: { change: withinRecordLimits(change) } };

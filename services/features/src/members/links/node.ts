@@ -81,7 +81,7 @@ class Mesh {
   readonly #monitor: LinkMonitor;
   readonly #lag: LagWindow;
   readonly #windowMs: number;
-  /** Connected peers that have not yet shown that they support link measurements. Peers of older releases stay here. */
+  /** Connected peers that have not yet shown that they support link measurements. A program on the library stays here. */
   readonly #waiting = new Map<NodeId, { readonly connection: ConnectionId; readonly address: Address }>();
   /** The last known start counter (incarnation) of each current or former peer, for detecting its restarts. */
   readonly #incarnations = new Map<NodeId, number | null>();
@@ -182,10 +182,10 @@ class Mesh {
     const { network, nodesWithout } = this.#context;
     const ready = [...this.#waiting].filter(([peer]) => network.record(linksKind, peer) !== undefined);
     if (ready.length === 0) return;
-    // Check the peer's current capabilities too, because it may have been downgraded since it published its link
+    // Check the peer's current capabilities too, because it may have restarted with telemetry only since it published its link
     // report.
-    const tooOld = new Set(nodesWithout(linksKind.number));
-    for (const [peer, { connection, address }] of ready.filter(([peer]) => !tooOld.has(peer))) {
+    const lacking = new Set(nodesWithout(linksKind.number));
+    for (const [peer, { connection, address }] of ready.filter(([peer]) => !lacking.has(peer))) {
       this.#waiting.delete(peer);
       this.#monitor.onConnected(peer, connection, address);
     }

@@ -43,7 +43,7 @@ export interface LinkReport extends LinkTotals {
   readonly bad: readonly FaultyLink[];
   /** The peers that have just connected from another IP address; absent if there are none. */
   readonly moved?: readonly NodeId[];
-  /** Absent in the reports of releases before 0.9.0. */
+  /** Absent in stored bundles from before 0.9.0. */
   readonly attachment?: Attachment;
 }
 

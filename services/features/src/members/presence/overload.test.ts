@@ -6,8 +6,8 @@ import { overloadFindings, withOverloadSymptoms } from './overload.js';
 
 const nowMs = Date.UTC(2027, 0, 1);
 
-/** Returns a view of two senders, in which the peer has stalled for 5 s at a time. */
-function viewOf(minutesAgo: number, peerVersion = '0.5.0', earlierMinutes = [2, 1, 0]): FinderView {
+/** Returns a view of two nodes, in which the peer has stalled for 5 s at a time. */
+function viewOf(minutesAgo: number, earlierMinutes = [2, 1, 0]): FinderView {
   const stalls = earlierMinutes.map((earlier) => ({
     atMs: nowMs - 60_000 * (minutesAgo + earlier),
     durationMs: 5_000,
@@ -16,20 +16,20 @@ function viewOf(minutesAgo: number, peerVersion = '0.5.0', earlierMinutes = [2, 
   return finderViewOf({
     asOf: { node: 'self', name: 'self', time: new Date(nowMs).toISOString() },
     nodes: [
-      { id: 'self', name: 'self', state: 'alive', version: '0.5.0' },
-      { id: 'peer', name: 'peer', state: 'alive', version: peerVersion },
+      { id: 'self', name: 'self', state: 'alive' },
+      { id: 'peer', name: 'peer', state: 'alive' },
     ] as NodeStatus[],
     record: record as FinderView['record'],
   });
 }
 
-it('an overload lasts for 15 minutes after its last stall, and for 5 beside a sender of release 0.4.0', () => {
-  const views = [viewOf(14), viewOf(16), viewOf(4, '0.4.0'), viewOf(6, '0.4.0')];
-  expect(views.map((view) => overloadFindings(view).length)).toEqual([1, 0, 1, 0]);
+it('an overload lasts for 15 minutes after its last stall', () => {
+  const views = [viewOf(14), viewOf(16)];
+  expect(views.map((view) => overloadFindings(view).length)).toEqual([1, 0]);
 });
 
 it('an overload lasts while rarer stalls push its first stalls out of the record', () => {
-  expect(overloadFindings(viewOf(0, '0.5.0', [21, 18, 15, 12, 9, 6, 3, 0]))).toHaveLength(1);
+  expect(overloadFindings(viewOf(0, [21, 18, 15, 12, 9, 6, 3, 0]))).toHaveLength(1);
 });
 
 it('a clock that is wrong by no more than stalls explain is only a note', () => {

@@ -6,8 +6,6 @@
 import { factsOf, type Finding, formatSpan, inState } from '@starling/contract';
 import { type GraphSource, subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
-import { notificationsKind } from '../../records/notification-records.js';
-import { findRestartLoop } from '../../core/restart-loop.js';
 import { patienceMsWith, type Stall, stallLimits, stallsKind } from '../../records/stalls.js';
 import { flappingLimits } from './flapping.js';
 import { quietIf, withQuietIf } from '../../core/quiet.js';
@@ -24,12 +22,8 @@ const overload = {
   gatherMs: 75_000,
 } as const;
 
-/** The rule of the releases up to 0.4.0. */
-const earlierOverload = { count: 3, windowMs: 5 * 60_000, holdMs: 5 * 60_000 } as const;
-
 export function overloadFindings(view: FinderView): FindingDraft[] {
   const { asOf, nodes, record, ageMs } = view;
-  let followsEarlierRelease: boolean | undefined;
   const nowMs = Date.parse(asOf.time);
   const drafts = nodes.flatMap(({ id, state, ageSeconds }) => {
     const published = record(stallsKind, id) ?? [];
@@ -37,8 +31,7 @@ export function overloadFindings(view: FinderView): FindingDraft[] {
     const isGone = state === 'left' || (state === 'failed' && 1_000 * ageSeconds >= flappingLimits.maxOutageMs);
     if (published.length < overload.count || isGone) return [];
     const all = published.map(({ atMs, durationMs }) => ({ atMs: nowMs - ageMs(id, atMs), durationMs }));
-    followsEarlierRelease ??= hasEarlierSender(view);
-    const stalls = followsEarlierRelease ? stallsOfEarlierOverload(all, nowMs) : stallsOfOverload(all, nowMs);
+    const stalls = stallsOfOverload(all, nowMs);
     if (stalls.length === 0) return [];
     const longestMs = Math.max(...stalls.map(({ durationMs }) => durationMs));
     const isPaused = state === 'alive' && nowMs - (stalls.at(-1)?.atMs ?? 0) >= overload.pauseMs;
@@ -64,27 +57,6 @@ export function overloadFindings(view: FinderView): FindingDraft[] {
   });
   const quiet = quietIf({ 'awaits-other-overloads': drafts.every(({ isNew }) => isNew) });
   return drafts.map(({ isNew: _, ...draft }) => ({ ...draft, ...quiet }));
-}
-
-/** All senders must agree on the end of an overload, so the rule of an earlier sender's release applies. */
-function hasEarlierSender({ asOf, nodes, record }: FinderView): boolean {
-  const ownVersion = nodes.find(({ id }) => id === asOf.node)?.version;
-  return nodes.some(
-    ({ id, state, version }) =>
-      state === 'alive' &&
-      version !== ownVersion &&
-      /^0\.[1-4]\./.test(version ?? '') &&
-      record(notificationsKind, id) !== undefined,
-  );
-}
-
-function stallsOfEarlierOverload(stalls: readonly Stall[], nowMs: number): readonly Stall[] {
-  const loop = findRestartLoop(
-    stalls.map(({ atMs }) => atMs),
-    nowMs,
-    earlierOverload,
-  );
-  return loop === null ? [] : stalls.slice(-loop.length);
 }
 
 /** Returns the stalls from the start of an overload that still lasts, or no stalls. */

@@ -24,7 +24,7 @@ import { replicate } from '../../core/replicated/node.js';
 import { revocationsAppliedKind, revocationsIn, revocationsKind } from './record.js';
 import { quietIf } from '../../core/quiet.js';
 
-type OwnNeeds = Needs<'noteLapse' | 'nodesWithout' | 'isRevoked' | 'setRevoked'>;
+type OwnNeeds = Needs<'noteLapse' | 'isRevoked' | 'setRevoked'>;
 type Context = FeatureContext<ValidSettingValues<typeof operatorKeySettings>> & OwnNeeds;
 
 const rejectionTexts: Partial<Record<EntryRejection, string>> = {
@@ -72,16 +72,15 @@ function parseEntry(text: string | undefined): ReplicatedEntry {
   throw new ProblemError('malformed-request', 'The parameter "entry" needs one signed entry. Use starling revoke.');
 }
 
-function describe({ self, network, nodesWithout }: Context, entries: readonly ReplicatedEntry[]): RevocationsResponse {
+function describe({ self, network }: Context, entries: readonly ReplicatedEntry[]): RevocationsResponse {
   const revocations = revocationsIn(entries);
   const digest = digestOfRevocations(revocations);
   const emptyDigest = digestOfRevocations([]);
-  const tooOld = new Set(nodesWithout(revocationsKind.number));
   const members = network.statuses().filter(({ state }) => state !== 'left');
   const pending = members
     .filter(({ id }) => id !== self.id && (network.record(revocationsAppliedKind, id) ?? emptyDigest) !== digest)
     .map(({ id, name, state }) => {
-      const reason = tooOld.has(id) ? 'too-old' : state === 'alive' ? 'unconfirmed' : 'absent';
+      const reason = state === 'alive' ? 'unconfirmed' : 'absent';
       return { id, name, reason } as const;
     });
   return {

@@ -17,7 +17,7 @@ import { replicateOperatorEntry } from '../../core/replicated/operator-entry.js'
 import { seedsKind } from '../../core/seed-list.js';
 import { noteCrowding } from './crowding.js';
 
-type OwnNeeds = Needs<'noteLapse' | 'nodesWithout' | 'setSeeds' | 'dependentPeers'>;
+type OwnNeeds = Needs<'noteLapse' | 'setSeeds' | 'dependentPeers'>;
 
 export const seedsFeature: Feature<typeof operatorKeySettings, OwnNeeds> = {
   settings: operatorKeySettings,

@@ -150,10 +150,10 @@ class Tracer {
     this.#context.publish(traceKind, { ...step, atMs: this.#context.clock.now().wallMs }, { isUrgent: true });
   }
 
-  /** Returns the running nodes whose release knows traces, in the order of their turns. */
+  /** Returns the running nodes that know traces, which a program on the library does not, in the order of their turns. */
   #members(): NodeId[] {
-    const tooOld = new Set(this.#context.nodesWithout(traceKind.number));
-    const running = this.#context.network.statuses().filter(({ id, state }) => state === 'alive' && !tooOld.has(id));
+    const lacking = new Set(this.#context.nodesWithout(traceKind.number));
+    const running = this.#context.network.statuses().filter(({ id, state }) => state === 'alive' && !lacking.has(id));
     return running.sort(compareNames).map(({ id }) => id);
   }
 

@@ -20,7 +20,7 @@ export function ownersOf(change: OwnedChange): SubjectId[] {
   return serviceTypes.includes(type) && subject !== '' ? [subjectId('unit', node, subject)] : [];
 }
 
-/** Nodes up to release 0.3.0 have the pods of their machine in their journals. */
+/** A `changes.json` of the releases up to 0.3.0 also lists the pods of its machine. */
 export function isOfWorkload({ type, subject }: JournalEntry): boolean {
   return ['started', 'stopped', 'restarted', 'rollout'].includes(type) && isWorkload(subject);
 }

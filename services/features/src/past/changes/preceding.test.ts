@@ -211,7 +211,7 @@ describe('a finding of one machine', () => {
     });
   });
 
-  it('names no pod that a node of an earlier release has seen start', () => {
+  it('names no pod whose start is in a stored journal', () => {
     const crash = [{ ...draftOf('a', 'crashes'), evidence: { workload: 'shop/web' } }];
     const sentenceAfter = (type: 'started' | 'rollout') =>
       sentencesOf({ a: { changes: [before(3, type, 'shop/web')] } }, crash);

@@ -107,7 +107,7 @@ export class Relevance {
     // A drain can leave a workload without room, whichever machine it ran on.
     if (type === 'cordoned' && this.#type === 'workload') return factsOf(this.#finding).reason === 'unschedulable';
     if (node === null) return type === 'mark' || this.isOnPath(change);
-    // Nodes up to release 0.3.0 report each pod that comes or goes, which is no change of its workload.
+    // A `changes.json` up to 0.3.0 lists each pod that came or went, which is no change of its workload.
     if (isOfWorkload(change)) return type === 'rollout' && this.isOnPath(change);
     if (!this.machines.has(node)) return false;
     return (

@@ -1,6 +1,7 @@
 import type { Change } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { graphOfEdges, pastOfService } from './service-past.js';
+import { Graph } from '../../core/causes/graph.js';
+import { pastOfService } from './service-past.js';
 
 const edges = [
   ['check//blog', 'port/a/8001', 'built-in'],
@@ -10,7 +11,14 @@ const edges = [
   ['check//shop', 'unit/a/container shop/app', 'built-in'],
   ['workload//wiki/web', 'workload//store/s3', 'learned'],
 ] as const;
-const graph = graphOfEdges(edges.map(([from, to, origin]) => ({ from, to, origin, state: 'working' })));
+const subjects = [...new Set(edges.map(([from]) => from))];
+const graph = new Graph({ nodes: [] }, [
+  {
+    needsOf: ({ id }) => edges.flatMap(([from, subject, origin]) => (from === id ? { subject, origin } : [])),
+    subjects: () => subjects,
+    watchedSubjects: () => subjects.filter((id) => id.startsWith('check/')),
+  },
+]);
 
 it.each([
   ['a', 'unit/a/container blog/worker', 'check//blog', true],

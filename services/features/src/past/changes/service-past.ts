@@ -1,13 +1,5 @@
 /** Selects the changes and the series of one service. Messages use the same path and the same rule of owners (relevance.ts). */
-import {
-  type Change,
-  filterOf,
-  type GraphResponse,
-  groupBy,
-  isOwnerOnPath,
-  partsOfServices,
-  type ServicePast,
-} from '@starling/contract';
+import { type Change, filterOf, isOwnerOnPath, partsOfServices, type ServicePast } from '@starling/contract';
 import { Graph } from '../../core/causes/graph.js';
 import { parseSubject, type SubjectId } from '../../core/causes/subject.js';
 import { probeSeriesOf, servicesAmong, usageSeriesOf } from '../../core/selected-series.js';
@@ -37,20 +29,6 @@ export function pastOfService(id: SubjectId, graph: Graph, changes: readonly Cha
     series: [...(checks.length === 0 ? [] : ofChecks), ...usageSeriesOf(running)],
     changes: changesOnPath(changes, path, graph),
   };
-}
-
-/** Rebuilds a graph from its listing, for a node up to release 0.7.0, which does not select the past of a service. */
-export function graphOfEdges(edges: GraphResponse['edges']): Graph {
-  const byClient = groupBy(edges, ({ from }) => from);
-  const subjects = [...byClient.keys()];
-  return new Graph({ nodes: [] }, [
-    {
-      // The listing does not say which edges to name servers are only assumed.
-      needsOf: ({ id }) => (byClient.get(id) ?? []).map(({ to, origin }) => ({ subject: to, origin, isAssumed: true })),
-      subjects: () => subjects,
-      watchedSubjects: () => subjects.filter((id) => parseSubject(id).type === 'check'),
-    },
-  ]);
 }
 
 function sitesOf(id: SubjectId, graph: Graph): SubjectId[] {

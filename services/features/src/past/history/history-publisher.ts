@@ -26,10 +26,9 @@ const incrementPeriod = { min: 2, max: 20 } as const;
 const minRecapGap = 20;
 /**
  * In a network with more nodes than this, each node publishes the history of only its essential series, because every
- * node stores every history. The limit `without` applies while some node runs an old release that cannot read
- * incremental updates.
+ * node stores every history.
  */
-export const maxNodesForAllSeries = { withIncrements: 2_000, without: 500 } as const;
+export const maxNodesForAllSeries = 2_000;
 /**
  * In a very large network, a history snapshot has only this many values at 30-second resolution, instead of a full
  * hour. They are enough to cover the time since the newest value at 5-minute resolution.
@@ -55,8 +54,6 @@ export interface PublisherInput {
   /** The series to keep when the history must be trimmed: the main metrics, and series that have fired a condition. */
   readonly essential: ReadonlySet<string>;
   readonly nodeCount: number;
-  /** True if some node runs a release that cannot read incremental history updates. */
-  readonly hasOldNodes: boolean;
 }
 
 interface LastRecap {
@@ -90,13 +87,13 @@ export class HistoryPublisher {
    * Publishes a full snapshot of the history, or an incremental update, if either is due. Call this every 30 seconds.
    */
   update(input: PublisherInput): void {
-    const { step, nodeCount, hasOldNodes } = input;
+    const { step, nodeCount } = input;
     const last = this.#last;
     const recap = publishedPart(input);
     if (last === null || step - last.step > maxIncrementSteps) return this.#publishRecap(step, recap, false);
 
     const hasNewSeries = recap.series.some(({ metric }) => !last.base.metrics.includes(metric));
-    const isOutdated = hasOldNodes || hasNewSeries || incidentsOf(recap) !== last.incidents;
+    const isOutdated = hasNewSeries || incidentsOf(recap) !== last.incidents;
     this.#outdatedAtStep = isOutdated ? Math.min(this.#outdatedAtStep, step) : Number.POSITIVE_INFINITY;
     // One event can make all nodes need a new history snapshot at once. Delay each node differently to spread the
     // traffic. The longest delay is 30 seconds for every 500 nodes, up to 10 minutes.
@@ -104,7 +101,7 @@ export class HistoryPublisher {
     const isScheduled = step >= last.step + last.share * periodOfRecap(last.bytes, nodeCount);
     if (step >= this.#earliestRecapStep && step >= this.#outdatedAtStep + delay) this.#publishRecap(step, recap, false);
     else if (step >= this.#earliestRecapStep && isScheduled && !isOutdated)
-      this.#publishRecap(step, nodeCount > maxNodesForAllSeries.withIncrements ? withShortHour(recap) : recap, true);
+      this.#publishRecap(step, nodeCount > maxNodesForAllSeries ? withShortHour(recap) : recap, true);
     else this.#publishIncrement(input, false);
   }
 
@@ -129,9 +126,9 @@ export class HistoryPublisher {
     publish(recapDetailKind, detail);
   }
 
-  #publishIncrement({ step, recap, nodeCount, hasOldNodes }: PublisherInput, isUrgent: boolean): void {
+  #publishIncrement({ step, recap, nodeCount }: PublisherInput, isUrgent: boolean): void {
     const last = this.#last;
-    if (last === null || hasOldNodes || step === this.#incrementStep) return;
+    if (last === null || step === this.#incrementStep) return;
     const steps = step - last.step;
     const bytesPerStep = budgetPerStep(nodeCount) - last.bytes / periodOfRecap(last.bytes, nodeCount);
     const maxValues = valuesWithin(incrementPeriod.max * bytesPerStep, last.base.metrics.length);
@@ -161,8 +158,8 @@ function valuesWithin(bytes: number, series: number): number {
   return Math.max(2, Math.floor(bytesOfValues / 3));
 }
 
-function publishedPart({ recap, essential, nodeCount, hasOldNodes }: PublisherInput): Recap {
-  if (nodeCount <= maxNodesForAllSeries[hasOldNodes ? 'without' : 'withIncrements']) return recap;
+function publishedPart({ recap, essential, nodeCount }: PublisherInput): Recap {
+  if (nodeCount <= maxNodesForAllSeries) return recap;
   return { ...recap, series: recap.series.filter(({ metric }) => essential.has(metric)) };
 }
 

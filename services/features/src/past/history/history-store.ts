@@ -85,7 +85,7 @@ export class HistoryStore {
     this.#savedStep = step;
     const text = serializeHistory(encodeRecap(recap));
     const detail = recapDetailOf(recap);
-    // Append the high-precision values at the end of the file, where earlier releases ignore them.
+    // The high-precision values are optional, and follow the history at the end of the file.
     const wholeText =
       detail.series.length === 0 ? text : `${text.trimEnd()} ${serializeHistory(recapDetailKind.encode(detail))}`;
     await Promise.all([this.#files.whole.write(wholeText), this.#recentWrite]);

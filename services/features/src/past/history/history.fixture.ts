@@ -1,5 +1,5 @@
 /** Runs the history of a node in virtual time, with files in memory. */
-import type { MetricDefinition, NodeId } from '@starling/gossip';
+import type { MetricDefinition } from '@starling/gossip';
 import type { StoredFile } from '@starling/runtime';
 import type { Reading } from '../../core/feature.js';
 import { SeriesRecorder } from '../../core/series-recorder.js';
@@ -40,7 +40,6 @@ interface Published {
 export class VirtualNode {
   second = 0;
   nodeCount = 10;
-  oldNodes: readonly NodeId[] = [];
   readonly files = { whole: new MemoryFile(), recent: new MemoryFile() };
   readonly published: Published[] = [];
   #recorder = new SeriesRecorder();
@@ -55,7 +54,6 @@ export class VirtualNode {
       version: '1',
       phase: 0.5,
       nodeCount: () => this.nodeCount,
-      oldNodes: () => this.oldNodes,
       publish: publishingTo((kind, _value, sent) =>
         this.published.push({ kind: kind.name, second: this.second, ...sent }),
       ),

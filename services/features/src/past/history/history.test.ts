@@ -158,22 +158,6 @@ describe('what other nodes see', () => {
     node.runUntil(history, 2_460, readingsAt);
     expect(node.shown?.incidents?.at(-1)).toMatchObject({ id: 'busy', untilMs: startMs + 1_860_000 });
   });
-
-  it('is a whole recap every 10 minutes while an old node is a member', async () => {
-    const { node, readingsAt } = withFullDay(10);
-    const history = await node.start({ phase: 0.9 });
-    node.runUntil(history, 900, readingsAt);
-    node.oldNodes = [nodeId];
-    node.runUntil(history, 2_400, readingsAt);
-    expect(node.secondsOf('recap')).toEqual([0, 960, 1_560, 2_160]);
-    expect(node.secondsOf('increment').at(-1)).toBeLessThan(960);
-  });
-
-  it('stays in increments while new nodes connect that have announced nothing yet', async () => {
-    const { node, readingsAt } = withFullDay(10);
-    node.runUntil(await node.start({ phase: 0.9, oldNodes: () => [`${node.second}`] }), 1_500, readingsAt);
-    expect(node.secondsOf('recap')).toEqual([0]);
-  });
 });
 
 describe('the files', () => {

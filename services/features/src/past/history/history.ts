@@ -22,8 +22,6 @@ export interface HistoryOptions extends Pick<PublisherOptions, 'publish' | 'phas
   /** The Starling version of this node. */
   readonly version: string;
   readonly nodeCount: () => number;
-  /** Returns the nodes whose release cannot read incremental history updates. */
-  readonly oldNodes: () => readonly NodeId[];
 }
 
 export interface Predecessor {
@@ -76,8 +74,6 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
    * initial -1 forces that history to be published at once. Other nodes drop a node's records when that node restarts.
    */
   let step = saved === null ? 0 : -1;
-  let oldNodes = new Set<NodeId>();
-  let hasOldNodes = false;
   let conditionIds: readonly string[] = [];
   let searchesUntilMs = start.monotonicMs + (mayInherit(saved) ? maxSearchMs : 0);
   let judged: readonly string[] = [];
@@ -93,7 +89,6 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
     recap: recorder.recap(now, log.incidents),
     essential: new Set([...mainMetrics, ...everJudged]),
     nodeCount: options.nodeCount(),
-    hasOldNodes,
   });
   const clockSteps = new ClockSteps(start);
   /** Returns the current time. If the system clock has jumped, the recorded incident times are corrected first. */
@@ -102,13 +97,6 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
     const stepMs = clockSteps.take(now);
     if (stepMs !== 0) log.onClockStep(stepMs);
     return now;
-  };
-  const checkMembers = (): void => {
-    // A node that has just connected has not yet announced whether it can read incremental history updates. So count a
-    // node as an old release only if two calls in a row find it without that capability.
-    const present = options.oldNodes();
-    hasOldNodes = present.some((id) => oldNodes.has(id));
-    oldNodes = new Set(present);
   };
   selectSeries([]);
   const continuePredecessor = (now: Now) => {
@@ -133,7 +121,6 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
       recorder.update(readings, now);
       if (recorder.steps === step) return;
       step = recorder.steps;
-      checkMembers();
       const present = presentAt(now);
       publisher.update(present);
       store.update(present.recap, step);

@@ -10,12 +10,10 @@
  *
  * For example, if db-1 dies at night, a node that joins in the morning can still draw db-1's last hours.
  */
-import { runsMonitor } from '@starling/gossip/format';
 import { conditionsKind } from '../../core/rules/record.js';
 import type { Feature, NoSettings } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { openHistory } from './history.js';
-import { incrementKind } from './increment.js';
 
 export const historyFile = { name: 'history', maxBytes: 32_768, content: 'history of this machine' } as const;
 export const recentHistoryFile = {
@@ -25,8 +23,8 @@ export const recentHistoryFile = {
   isOverwritten: true,
 } as const;
 
-export const historyFeature: Feature<NoSettings, Needs<'nodesWithout' | 'storage'>> = {
-  start: async ({ self, network, publish, storage, clock, nodesWithout, guard }) => {
+export const historyFeature: Feature<NoSettings, Needs<'storage'>> = {
+  start: async ({ self, network, publish, storage, clock, guard }) => {
     const history = await openHistory({
       files: { whole: storage(historyFile), recent: storage(recentHistoryFile) },
       publish,
@@ -37,12 +35,6 @@ export const historyFeature: Feature<NoSettings, Needs<'nodesWithout' | 'storage
       predecessor: () => network.predecessor(),
       version: self.version,
       nodeCount: () => network.nodeCount(),
-      oldNodes: () => {
-        const lacking = new Set(nodesWithout(incrementKind.number));
-        if (lacking.size === 0) return [];
-        // A program that embeds the network reads no history at all.
-        return network.statuses().flatMap((node) => (lacking.has(node.id) && runsMonitor(node) ? node.id : []));
-      },
     });
     network.onRecord(conditionsKind, (node, conditions) => {
       if (node === self.id) guard(() => history.onConditions(conditions));

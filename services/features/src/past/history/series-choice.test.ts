@@ -14,8 +14,8 @@ const queue = gauge('queue_length');
 /**
  * Returns the series in the published history after 5 minutes. The queue metric fires an alert during the first minute.
  */
-async function publishedSeries(nodeCount: number, oldNodes: string[] = []) {
-  const node = Object.assign(new VirtualNode(), { nodeCount, oldNodes });
+async function publishedSeries(nodeCount: number) {
+  const node = Object.assign(new VirtualNode(), { nodeCount });
   const history = await node.start({ phase: 0 });
   const condition = { id: 'long', severity: 'warning', sinceMs: 0, value: 1, threshold: 0, text: 'long' } as const;
   const readings = [cpu, load, data, queue, gauge('other')].map((metric) => ({ metric, value: 0.5 }));
@@ -30,13 +30,12 @@ const values = [0.5, 0.5, 0.5, 0.5];
 
 it('publishes the load, a data disk, and the series of a condition also after its end', async () => {
   const expected = [cpu, load, data, queue].map((metric) => [metricId(metric), values]);
-  expect(await publishedSeries(maxNodesForAllSeries.withIncrements)).toEqual(Object.fromEntries(expected));
+  expect(await publishedSeries(maxNodesForAllSeries)).toEqual(Object.fromEntries(expected));
 });
 
 it('publishes only the main metrics and those of conditions in a large network', async () => {
   const essential = { [cpu.name]: values, [queue.name]: values };
-  expect(await publishedSeries(maxNodesForAllSeries.withIncrements + 1)).toEqual(essential);
-  expect(await publishedSeries(maxNodesForAllSeries.without + 1, ['old'])).toEqual(essential);
+  expect(await publishedSeries(maxNodesForAllSeries + 1)).toEqual(essential);
 });
 
 it('makes room for the series of a condition', () => {

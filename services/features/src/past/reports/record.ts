@@ -33,7 +33,6 @@ const noteFields = {
   source: field.oneOf(personSources),
 };
 const noteCodec = codecOf(field.object(noteFields));
-/** Release 0.5.0 ignores the last field, and shows a withdrawal as a note. */
 const withdrawalCodec = codecOf(field.object({ ...noteFields, withdraws: field.text(32) }));
 
 export function encodeNote({ person, withdraws, ...note }: Note): Uint8Array {

@@ -34,14 +34,14 @@ function withoutReplaced(nodes: readonly NodeStatus[]): NodeStatus[] {
 
 /**
  * @param names the parameter `node` of the request
- * @param earlierReleases the nodes that have not announced that they answer questions
+ * @param nonAnswering the nodes that have not announced that they answer questions
  * @throws ProblemError for an unknown or ambiguous name
  */
 export function audienceOf(
   all: readonly NodeStatus[],
   names: string | undefined,
   self: NodeId,
-  earlierReleases: readonly NodeId[],
+  nonAnswering: readonly NodeId[],
 ): Audience {
   const wanted = (names ?? '').split(',').flatMap((name) => name.trim() || []);
   // A member without the monitor keeps no series, so no chart lacks that member unless the request names it.
@@ -49,7 +49,7 @@ export function audienceOf(
   const nodes =
     wanted.length === 0 ? withoutReplaced(monitoring) : [...new Set(wanted.map((name) => findNode(all, name)))];
   const byId = new Map(nodes.map((node) => [node.id, node]));
-  const earlier = new Set(earlierReleases);
+  const earlier = new Set(nonAnswering);
   const unable = nodes.flatMap((node): Audience['unable'] => {
     const { id, state } = node;
     if (!isPresent(node)) return [{ id, reason: 'gone' }];

@@ -67,7 +67,7 @@ export interface ValuesAnswer {
   readonly lines: readonly Line[];
   /** The series of all other lines. Its name is empty. */
   readonly rest: Line | null;
-  /** Absent if nothing is lacking, and in the answers of release 0.7.0. */
+  /** Absent if nothing is lacking. */
   readonly lacking?: readonly LackingSteps[];
 }
 

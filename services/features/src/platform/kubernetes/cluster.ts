@@ -170,7 +170,7 @@ export interface WorkloadSnapshot {
   readonly workloads: readonly ClusterWorkload[];
   readonly warnings: readonly ClusterWarning[];
   readonly cronJobs?: readonly ClusterCronJob[];
-  /** Absent if the pods cannot be listed, as under the role of an earlier release. */
+  /** Absent if the pods cannot be listed. */
   readonly pods?: readonly WorkloadPod[];
   readonly replicaSets?: readonly ClusterReplicaSet[];
   readonly namespaces?: readonly ClusterNamespace[];

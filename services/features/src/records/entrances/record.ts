@@ -12,7 +12,7 @@ export const hostScope = '';
 
 /**
  * What an entrance has steadily answered: nothing yet, status 404, another status below 500, a page, a redirect to another site,
- * or status 401. Releases up to 0.5.0 know the last three answers as `served`.
+ * or status 401. An `entrances.json` up to 0.5.0 has the last three answers as `served`.
  */
 export const usualAnswers = ['none', 'not-found', 'served', 'page', 'redirect', 'login'] as const;
 /**
@@ -77,13 +77,13 @@ export interface Entrance {
   readonly usual: (typeof usualAnswers)[number];
   readonly hadValidCertificate: boolean;
   readonly state: (typeof entranceStates)[number];
-  /** The counters of a cluster's router that have the entrance's requests (counter-tags.ts). Releases up to 0.7.0 name none. */
+  /** The counters of a cluster's router that have the entrance's requests (counter-tags.ts). */
   readonly counterTags?: readonly number[];
 }
 
 export interface UnwatchedSite extends Pick<Entrance, 'name' | 'declaredBy'> {
   readonly reason: UnwatchedReason;
-  /** A Unix time by the node's clock. Releases up to 0.6.0 publish neither this field nor `loss`. */
+  /** A Unix time by the node's clock. An `entrances.json` up to 0.6.0 has neither this field nor `loss`. */
   readonly sinceMs?: number;
   /** Present if the site was watched before. Only a loss that has lasted is `confirmed`, and sends a warning. */
   readonly loss?: 'pending' | 'confirmed';
@@ -105,7 +105,7 @@ export interface EntranceList {
   /** The number of further entrances that the node knows. Other nodes of a cluster may list these entrances. */
   readonly omitted: number;
   readonly entrances: readonly Entrance[];
-  /** Absent if there is nothing to note, and in the list of a node of release 0.5.0. */
+  /** Absent if there is nothing to note. */
   readonly notes?: EntranceNotes;
 }
 
@@ -148,7 +148,7 @@ const notesField = field.object<EntranceNotes>({
   omitted: field.integer(1_000_000),
 });
 
-/** One item for each site that is not watched. The list follows the notes, where release 0.6.0 ignores it. */
+/** One item for each site that is not watched. The list follows the notes. */
 const pastsField = field.list(
   field.object<{ sinceMs: number; loss: NonNullable<UnwatchedSite['loss']> | 'none' }>({
     sinceMs: field.time,
@@ -181,7 +181,7 @@ function withCounterTags(list: EntranceList, tags: readonly (readonly number[])[
   return { ...list, entrances };
 }
 
-/** The optional parts follow the released list, where earlier releases ignore them. A list without them keeps its released bytes. */
+/** The optional parts follow the list, so that an `entrances.json` without them still opens. */
 const listWithNotesField: Field<EntranceList> = {
   maxBytes: listField.maxBytes + notesField.maxBytes + pastsField.maxBytes + counterTagsField.maxBytes + 3,
   write: (writer, list) => {

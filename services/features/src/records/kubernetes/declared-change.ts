@@ -43,7 +43,7 @@ export interface ChangeFacts {
   readonly others: number;
 }
 
-/** A change with its words. The change of a watcher of release 0.6.0 has only these words, and no `fields` or `reads`. */
+/** A change with its words. The change of a report without facts has only these words, and no `fields` or `reads`. */
 export interface DeclaredChange extends ChangeFacts {
   /** Such as `the image of php went from blog:1 to blog:2`. */
   readonly text: string;

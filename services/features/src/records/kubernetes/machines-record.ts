@@ -2,7 +2,6 @@
  * Machines records (kind 30): what Kubernetes says about machines that are unhealthy or being removed (PROTOCOL 4.17).
  */
 import { Reader, Writer } from '@starling/gossip/format';
-import { type EndedIncident, endedIncidentsField } from './ended-incidents.js';
 import {
   maxRecordBytes,
   maxReports,
@@ -30,19 +29,16 @@ export type MachineReport = Report<MachineState>;
 export interface MachinesRecord extends WatcherRecord {
   /** The machines with a problem. Empty unless this node is among the few that watch the Kubernetes API. */
   readonly machines: readonly MachineReport[];
-  /** The last incidents of a watcher. Only release 0.7.0 publishes them. */
-  readonly ended?: readonly EndedIncident[];
 }
 
 const machineField = reportField(machineStates);
 
-function encode({ scope, machines, isStarting, ended = [] }: MachinesRecord): Uint8Array {
+function encode({ scope, machines, isStarting }: MachinesRecord): Uint8Array {
   const writer = new Writer();
   scopeField.write(writer, scope);
   writer.u8(machines.length);
   for (const machine of machines) machineField.write(writer, machine);
-  if (isStarting === true || ended.length > 0) writer.u8(Number(isStarting === true));
-  if (ended.length > 0) endedIncidentsField.write(writer, ended);
+  if (isStarting === true) writer.u8(1);
   return writer.finish();
 }
 
@@ -51,15 +47,13 @@ function decode(payload: Uint8Array): MachinesRecord | null {
   const scope = scopeField.read(reader) ?? '';
   const machines = Array.from({ length: reader.u8() }, () => machineField.read(reader) ?? []).flat();
   const isStarting = reader.remaining > 0 && reader.u8() === 1;
-  const ended = (reader.remaining > 0 && endedIncidentsField.read(reader)) || [];
+  // In a stored bundle of release 0.7.0, a list of incidents follows here, so no new field can take this place.
   if (reader.failed) return null;
-  return { scope, machines, ...(isStarting && { isStarting }), ...(ended.length > 0 && { ended }) };
+  return { scope, machines, ...(isStarting && { isStarting }) };
 }
 
 /** Keeps the first reports. If that cuts off machines whose problem is overdue, the last report is "N more machines". */
-function keepReports({ ended = [], ...reports }: MachinesRecord, count: number): MachinesRecord {
-  const keptEnded = ended.slice(0, Math.max(0, count - reports.machines.length));
-  const record = { ...reports, ...(keptEnded.length > 0 && { ended: keptEnded }) };
+function keepReports(record: MachinesRecord, count: number): MachinesRecord {
   const kept = record.machines.slice(0, Math.min(count, maxReports));
   const overdueFrom = (index: number): MachineReport[] =>
     record.machines.slice(index).filter(({ state, isOverdue }) => isOverdue && state !== 'condition');
@@ -77,11 +71,10 @@ export const machinesKind: WatcherKind<MachinesRecord, MachineState> = {
   isPublishedAtStart: true,
   shrinks: {
     what: 'the states of some Kubernetes machines',
-    count: ({ machines, ended = [] }) => machines.length + ended.length,
+    count: ({ machines }) => machines.length,
     keep: keepReports,
   },
-  summary:
-    'The DaemonSet of the node and, from a few nodes, the machines that are being removed or are not well, and the last incidents.',
+  summary: 'The DaemonSet of the node and, from a few nodes, the machines that are being removed or are not well.',
   maxBytes: maxRecordBytes,
   examples: [
     { scope: '5f1c0a9e3b7d2c48', machines: [] },
@@ -90,26 +83,6 @@ export const machinesKind: WatcherKind<MachinesRecord, MachineState> = {
       machines: [
         { name: 'spot-1', state: 'removed', isOverdue: false, sinceMs: 1_795_521_600_000, reason: '' },
         { name: 'node-4', state: 'no-node', isOverdue: true, sinceMs: 1, reason: 'its pod waits: ErrImagePull' },
-      ],
-    },
-    {
-      scope: '5f1c0a9e3b7d2c48',
-      machines: [],
-      ended: [
-        {
-          id: '0123abcd-1795521600',
-          startMs: 1_795_521_600_000,
-          endMs: 1_795_521_900_000,
-          outcome: 'resolved',
-          severity: 'critical',
-          subjectType: 'network',
-          node: '',
-          name: 'shop.example',
-          cause: 'check-down',
-          findingId: 'check:shop.example',
-          title: 'shop.example is down',
-          text: 'down: HTTP status 502',
-        },
       ],
     },
   ],

@@ -28,7 +28,7 @@ export interface WorkloadEdges {
   /** The TCP ports on which its pods listen. Empty if no pod of the workload runs on the machine. */
   readonly ports: readonly number[];
   readonly uses: readonly ServiceUse[];
-  /** The short calls that the workload's pods have served. A node of release 0.4.0 or earlier does not publish them. */
+  /** The short calls that the workload's pods have served. Stored bundles up to 0.4.0 lack these calls. */
   readonly shortCalls?: readonly ShortCall[];
 }
 

@@ -1,6 +1,6 @@
 /**
- * Writes the `reason` of a report from its facts (PROTOCOL 4.17). Nodes up to release 0.6.0 decide by these words, and the
- * watchers of all releases must agree on them, so a `reason` can never be reworded.
+ * Writes the `reason` of a report from its facts (PROTOCOL 4.17). Nodes of release 0.9.0 read some facts only from these
+ * words, and all watchers must agree on the words, so a `reason` must not be reworded.
  */
 import { formatCount, listOf } from '@starling/contract';
 import { truncateText } from '@starling/gossip/format';

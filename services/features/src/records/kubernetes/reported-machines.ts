@@ -27,7 +27,7 @@ export const reportedMachines = derived((view: FinderView): readonly ReportedMac
     const isTrusted = isConfirmed || scopeOf(view.asOf.node) === scope;
     return reports.flatMap((report) => {
       const nodes = ((nodesByMachine ??= groupByMachine(view.nodes)).get(report.name) ?? []).filter(({ id }) =>
-        // A node of an earlier release does not say which Kubernetes cluster it is in, so a report from any cluster
+        // A node without the record `machines` does not say which Kubernetes cluster it is in, so a report from any cluster
         // could match that node. Link only trusted reports to such a node.
         scopeOf(id) === undefined ? isTrusted : scopeOf(id) === scope,
       );

@@ -3,26 +3,22 @@
  *
  * Every node sums up the timeline of each check (timeline.ts), under the check's name. The figures therefore do not depend
  * on which nodes probe, and they outlast an edit of the check. A node that has joined later or was away adopts the
- * histories of its peers, and so does each side of a split when the split heals (slot-merge.ts). Peers of releases up to
- * 0.7.0 hand on no history, so the probers also publish their totals once an hour, from which a node fills its gaps.
+ * histories of its peers, and so does each side of a split when the split heals (slot-merge.ts).
  */
-import { BoundedMap, type Now } from '@starling/gossip';
+import { BoundedMap } from '@starling/gossip';
 import { maxChecks } from '../../core/policy/limits.js';
-import type { FinderView } from '../../core/finder.js';
 import { confirmedEntries } from '../../core/replicated/confirmed-entries.js';
 import { type StateDeclaration, stored } from '../../core/state.js';
-import { median } from '../../core/verdicts/attempts.js';
-import { checkTotalsKind, type SpanName, spanNames, type Totals } from './record.js';
+import { type SpanName, spanNames, type Totals } from './record.js';
 import { type GoodTimes, noteGoodTime } from './counted-harm.js';
 import { mergeSlots, type Slot } from './slot-merge.js';
 import type { Period } from './timeline.js';
-import { type CheckVerdict, findEntry } from './verdicts.js';
 
-/** The index of a slot in `calendar` counts the months in UTC since the year 0. Releases before 0.7.0 have no such slots. */
+/** The index of a slot in `calendar` counts the months in UTC since the year 0. Files before 0.7.0 have no such slots. */
 type History = Record<SpanName, Slot[]> &
   GoodTimes & {
     calendar?: Slot[];
-    /** The Unix time since which this node has known the check. Releases up to 0.8.0 do not store this time. */
+    /** The Unix time since which this node has known the check. Absent in the files of releases up to 0.8.0. */
     sinceMs?: number;
   };
 export type Histories = Map<string, History>;
@@ -36,10 +32,6 @@ const spans: Readonly<Record<SpanName, { readonly slotSeconds: number; readonly 
 const calendarMonths = 13;
 /** A removed check keeps its history until this many checks have one. */
 const maxHistories = 3 * maxChecks;
-const fillIntervalMs = 60_000;
-const minGapSeconds = 600;
-/** In the first minutes of an hour, the probers' totals may still include a slot that has just left the span. */
-const publicationMs = 300_000;
 
 const slotList = stored.list(stored.list({ type: 'number', minimum: 0 }));
 
@@ -91,7 +83,6 @@ export interface MonthTotals extends Totals {
 export class Availability {
   /** The map is in the order of last use, so that the check that was removed first is forgotten first. */
   readonly histories: Histories = new BoundedMap<string, History>(maxHistories);
-  #nextFillMs = 0;
   #hasNewCheck = false;
 
   constructor(saved: Histories | null) {
@@ -165,13 +156,6 @@ export class Availability {
     }
   }
 
-  /** Fills the time that this node has not observed from the totals of the probers, at most once a minute. */
-  fill(verdicts: readonly CheckVerdict[], { record }: Pick<FinderView, 'record'>, { monotonicMs, wallMs }: Now): void {
-    if (monotonicMs < this.#nextFillMs || wallMs % 3_600_000 < publicationMs) return;
-    this.#nextFillMs = monotonicMs + fillIntervalMs;
-    for (const verdict of verdicts) if (verdict.state !== 'unknown') this.#fillGaps(verdict, record, wallMs);
-  }
-
   /** Returns the calendar months in which the check had a verdict, newest first. */
   monthsOf(name: string): MonthTotals[] {
     const history = this.histories.get(name);
@@ -193,34 +177,6 @@ export class Availability {
     );
     const sumOf = (column: 1 | 2 | 3): number => slots.reduce((sum, slot) => sum + slot[column], 0);
     return { observedSeconds: sumOf(1), upSeconds: sumOf(2), durationMs: sumOf(3) / (sumOf(2) || 1) };
-  }
-
-  /** Spreads what most probers have observed beyond this node's knowledge over the unobserved time, newest first. */
-  #fillGaps({ check, places }: CheckVerdict, record: FinderView['record'], nowMs: number): void {
-    const published = places.flatMap(({ node }) => findEntry(record(checkTotalsKind, node.id) ?? [], check) ?? []);
-    // Among three probers, one alone must not write the history.
-    if (published.length < (places.length > 2 ? 2 : 1)) return;
-    for (const span of spanNames) {
-      const { slotSeconds, count } = spans[span];
-      // Take each figure as a median, so that one prober cannot dictate it.
-      const medianOf = (valueOf: (totals: Totals) => number): number =>
-        median(published.map((totals) => valueOf(totals[span])));
-      const own = this.totalsOf(check.name, span, nowMs);
-      const gapSeconds = medianOf(({ observedSeconds }) => observedSeconds) - own.observedSeconds;
-      if (gapSeconds < minGapSeconds) continue;
-      const downSeconds = medianOf(downSecondsOf) - downSecondsOf(own);
-      const upShare = 1 - Math.min(1, Math.max(0, downSeconds / gapSeconds));
-      const durationMs = medianOf((totals) => totals.durationMs);
-      const history = this.#historyOf(check.name);
-      const newest = indexAt(span, nowMs);
-      for (let index = newest, leftSeconds = gapSeconds; index > newest - count && leftSeconds > 0; index--) {
-        const pastSeconds = Math.min(slotSeconds, nowMs / 1_000 - index * slotSeconds);
-        const knownSeconds = history[span].find((slot) => slot[0] === index)?.[1] ?? 0;
-        const observedSeconds = Math.max(0, Math.min(leftSeconds, pastSeconds - knownSeconds));
-        addTo(history, span, index, { observedSeconds, upSeconds: upShare * observedSeconds, durationMs });
-        leftSeconds -= observedSeconds;
-      }
-    }
   }
 
   #historyOf(name: string): History {
@@ -249,7 +205,7 @@ function monthAt(unixMs: number): number {
 
 const monthOfDay = (dayIndex: number): number => monthAt(1_000 * spans.month.slotSeconds * dayIndex);
 
-/** After an upgrade, the calendar begins with the 30 days that the earlier release has kept. */
+/** A `check-availability.json` from before 0.7.0 has no calendar, which then begins with the stored 30 days. */
 function calendarOf(history: History): Slot[] {
   return (history.calendar ??= history.month.reduce<Slot[]>(
     (slots, [day, observedSeconds, upSeconds, durationSum]) =>
@@ -260,10 +216,6 @@ function calendarOf(history: History): Slot[] {
       }),
     [],
   ));
-}
-
-function downSecondsOf({ observedSeconds, upSeconds }: Totals): number {
-  return observedSeconds - upSeconds;
 }
 
 function indexAt(span: SpanName, unixMs: number): number {

@@ -54,7 +54,6 @@ export class CountedHarm {
       const key = `${node} ${name}`;
       // One router may have two counters of one name, and lists a counter with an alarm first.
       if (this.#entered.has(key)) continue;
-      // Release 0.7.0 does not say when the harm has ended.
       const untilMs = harmUntilMs === undefined ? atMs : view.localTime(node, harmUntilMs);
       this.#notePasses(counter, view);
       if (alarm === null) {

@@ -129,8 +129,8 @@ function workedAtMs(check: ServiceCheck, places: readonly CheckPlace[], view: Fi
     const pass = findEntry(view.record(lastPassesKind, node.id) ?? [], check);
     return pass === undefined ? [] : view.localTime(node.id, pass.atMs);
   });
-  // Nodes up to release 0.3.0 do not publish their last pass, and a node that took the check over during the outage has
-  // none. So only the earliest failure shows when the check still passed: at most one interval before.
+  // A node that took the check over during the outage has no last pass.
+  // So only the earliest failure shows when the check still passed: at most one interval before.
   const firstFailureMs = failing.reduce((first, { sinceMs }) => Math.min(first, sinceMs), Number.POSITIVE_INFINITY);
   // A prober that has seen a recovery has seen the service work, although the other probers may have missed that moment.
   const recoveriesMs = places.flatMap(({ state, sinceMs }) => (state === 'up' ? sinceMs : []));

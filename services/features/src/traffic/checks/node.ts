@@ -258,7 +258,7 @@ export const checksFeature: Provider<typeof settings, OwnNeeds, Offers> = {
             ...listForPeople(),
             ...reportUnlisted(view),
             ...reportUnwatched(view),
-            // Programs for release 0.5.0 read this list.
+            // The API of release 0.9.0 documents this list.
             proposals: [],
           };
         },

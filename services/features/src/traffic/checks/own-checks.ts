@@ -31,7 +31,6 @@ import { RaisedRates } from './raised-rates.js';
 import {
   type CheckQuality,
   checkQualityKind,
-  checkTotalsKind,
   errorPagesKind,
   type SpanName,
   type Totals,
@@ -79,7 +78,7 @@ const batchMs = 250;
 const uplinkTestMs = 300_000;
 const newWarningMs = 180_000;
 const maxSubjectsBelow = 2_000;
-const totalsIntervalMs = 3_600_000;
+const availabilitySaveMs = 3_600_000;
 
 export class OwnChecks {
   readonly #options: OwnChecksOptions;
@@ -198,7 +197,6 @@ export class OwnChecks {
     this.memory.update(verdicts, now.monotonicMs);
     const listed = verdicts.slice(0, maxChecks + maxListedEntrances);
     this.timelines.update(listed, view, now);
-    this.availability.fill(listed, view, now);
     if (verdicts.length > 0) this.#trackAvailability();
     // Save a new check at once, so that this node knows after a power cut which time it has missed.
     if (this.availability.takeHasNewCheck()) void this.#options.savedAvailability.save();
@@ -357,7 +355,7 @@ export class OwnChecks {
   #setChecks(mustPublish: boolean): void {
     const entrances = this.#options.entrances?.checks ?? [];
     const typed = this.#assigned.filter(({ name }) => !entrances.some((other) => other.name === name));
-    // Released nodes accept no more votes than the typed checks and the listed entrances can have.
+    // The record has room for no more votes than the typed checks and the listed entrances can have.
     const room = maxChecks - typed.length + Math.max(0, maxListedEntrances - entrances.length);
     const own = [...typed, ...entrances, ...(this.#options.publicSites?.checks ?? []).slice(0, room)];
     if (this.#prober.setChecks(own) || mustPublish) this.#publish(false);
@@ -446,19 +444,11 @@ export class OwnChecks {
     this.#options.publish(checkQualityKind, worstFirst, { isUrgent });
   }
 
-  /** Saves and publishes the availability every hour, from the first check on. */
+  /** Saves the availability every hour, from the first check on. */
   #trackAvailability(): void {
     if (this.#isAvailabilityTracked) return;
     this.#isAvailabilityTracked = true;
-    const { savedAvailability, scheduler, entrances, publish } = this.#options;
-    savedAvailability.track(() => this.availability.histories, totalsIntervalMs);
-    const publishTotals = (): void => {
-      const names = new Set(this.names);
-      const own = [...this.#assigned, ...(entrances?.checks ?? [])].filter(({ name }) => names.has(name));
-      const totals = own.map(({ id, name }) => ({ check: id, ...this.totalsOf(name) }));
-      if (totals.length > 0) publish(checkTotalsKind, totals);
-    };
-    scheduler.every(totalsIntervalMs, publishTotals);
+    this.#options.savedAvailability.track(() => this.availability.histories, availabilitySaveMs);
   }
 
   /** Saves the results regularly from the first check on. A node that never probes writes no file. */

@@ -144,7 +144,7 @@ export const hostedChecksKind: RecordKind<readonly number[]> = {
 export interface LastPass {
   readonly check: number;
   readonly atMs: number;
-  /** The end of the first probe of the unbroken series of passes. Absent from nodes up to release 0.6.0. */
+  /** The end of the first probe of the unbroken series of passes. Absent in stored bundles up to 0.6.0. */
   readonly firstAtMs?: number;
   /** The longest time in that series from the start of a probe to the end of the next probe. Absent after a single pass. */
   readonly maxPauseMs?: number;
@@ -194,7 +194,7 @@ export const errorPagesKind: RecordKind<readonly ErrorPage[]> = {
 
 export type ProbeFailure = Pick<ProbeResult, 'outcome' | 'status'>;
 
-/** Whether a check is slow or unreliable from one node. Nodes of release 0.2.0 publish only votes. */
+/** Whether a check is slow or unreliable from one node. */
 export interface CheckQuality {
   readonly check: number;
   readonly quality: Quality;
@@ -248,33 +248,3 @@ export interface Totals {
   /** The mean duration of the passing probes. */
   readonly durationMs: number;
 }
-
-export type CheckTotals = { readonly check: number } & Readonly<Record<SpanName, Totals>>;
-
-const totalsField = field.object<Totals>({
-  observedSeconds: field.integer(2 ** 25),
-  upSeconds: field.integer(2 ** 25),
-  durationMs: field.integer(maxDurationMs),
-});
-const exampleTotals: Totals = { observedSeconds: 86_400, upSeconds: 86_340, durationMs: 12 };
-
-export const checkTotalsKind: RecordKind<readonly CheckTotals[]> = {
-  name: 'check-totals',
-  number: 53,
-  role: 'steady',
-  priority: 'history',
-  shrinks: firstItems('the availability of some checks'),
-  summary: 'The availability and mean duration over a day, a month and a year of each check that the node probes.',
-  examples: [[], [{ check: 0xfedcba98, day: exampleTotals, month: exampleTotals, year: exampleTotals }]],
-  ...codecOf(
-    field.list(
-      field.object<CheckTotals>({
-        check: field.integer(maxCheckId),
-        day: totalsField,
-        month: totalsField,
-        year: totalsField,
-      }),
-      maxChecks,
-    ),
-  ),
-};

@@ -26,7 +26,7 @@ export const edgeLimits = {
 } as const;
 
 /**
- * What the server says about its port. `unknown` means that it says nothing, as a node of an earlier release does. A server
+ * What the server says about its port. `unknown` means that it says nothing. A server
  * outside the network counts as `open`.
  */
 export type ServerState = 'open' | 'closed' | 'absent' | 'unknown';

@@ -213,7 +213,7 @@ function usesOf(view: FinderView, node: NodeId): readonly Use[] {
   return view.record(dependenciesKind, node)?.uses ?? [];
 }
 
-/** Any mount of a node of an earlier release may be a network mount. */
+/** Any mount of a node whose traits are unknown may be a network mount. */
 function isUnusableNetworkMount({ nodes, record }: FinderView, node: NodeId, mountpoint: string): boolean {
   if (mountpoint === '' || record(clientTraitsKind, node)?.networkMounts.includes(mountpoint) === false) return false;
   const { conditions = [] } = nodeById(nodes, node) ?? {};

@@ -22,7 +22,7 @@ export interface ClientTraits {
   /** The mount points of the machine's NFS and SMB mounts. */
   readonly networkMounts: readonly string[];
   readonly moves: readonly PortMove[];
-  /** Only nodes of release 0.7.0 fill and read this list. */
+  /** Nodes publish an empty list. Stored bundles of release 0.7.0 have entries. */
   readonly dedicatedDisks: readonly DedicatedDisk[];
 }
 
@@ -63,11 +63,11 @@ export const clientTraitsKind: RecordKind<ClientTraits> = {
       ),
     }),
   ),
-  // Earlier releases accept no larger record.
+  // Release 0.9.0 accepts no larger record.
   maxBytes: 2_275,
 };
 
-/** A node of an earlier release publishes no traits. Such a node names its clients if any of its edges has a name. */
+/** A node whose traits are unknown, as in an early stored bundle, names its clients if any of its edges has a name. */
 export function namesClients(view: FinderView, node: NodeId): boolean {
   return (
     view.record(clientTraitsKind, node)?.namesClients ??

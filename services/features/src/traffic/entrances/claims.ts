@@ -36,7 +36,7 @@ export function claimsOf(routes: readonly ClusterRoute[], controllers: Controlle
 }
 
 /**
- * An IngressRoute must not take the name of an entrance that releases up to 0.6.0 had. An IngressRoute without TLS comes
+ * An IngressRoute must not take the name of another route's entrance, which mutes and stored files use. An IngressRoute without TLS comes
  * last, because it often only redirects to its twin.
  */
 function rankOf({ kind, hasTls }: ClusterRoute): number {

@@ -181,7 +181,7 @@ export class Controllers {
       }
     }
     return {
-      // Releases up to 0.6.0 knew only Services with a selector, whose entrances must keep their names.
+      // Services with a selector come first, so that their entrances keep the names that mutes and stored files use.
       found: [...found.values()].sort((a, b) => Number(selectsPods(b.service)) - Number(selectsPods(a.service))),
       unknown: [...new Set(unknown)].map((name) => `the Gateway ${name}`),
     };

@@ -65,7 +65,7 @@ export class HostMemory {
   /** @param list what the node had published when it last stopped */
   constructor(state: State<SavedPasts>, list: EntranceList | null) {
     const { entrances = [], notes } = list ?? {};
-    // A list without this file is from release 0.6.0 or earlier. An outage that is open stays an outage.
+    // An `entrances.json` without this file is from release 0.6.0 or earlier. An outage that is open stays an outage.
     const { isFirstLookDue, fromLoopback, unlisted } = state.loaded ?? {
       isFirstLookDue: entrances.length === 0,
       fromLoopback: entrances.flatMap((entrance) =>

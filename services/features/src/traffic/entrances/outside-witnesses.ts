@@ -19,8 +19,8 @@ const recoverySeconds = 75;
 const publicChecks = new WeakMap<AgreedEntrance, ServiceCheck>();
 
 /**
- * Returns the check under whose id the nodes outside publish their votes on an entrance. Releases up to 0.8.0 ignore
- * that id. Two clusters that serve one name share the check, because a visitor cannot tell these clusters apart.
+ * Returns the check under whose id the nodes outside publish their votes on an entrance.
+ * Two clusters that serve one name share the check, because a visitor cannot tell these clusters apart.
  */
 export function publicCheckOf(entrance: AgreedEntrance): ServiceCheck {
   const name = `${entrance.facts.name} from outside`;

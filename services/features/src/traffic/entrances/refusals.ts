@@ -24,7 +24,8 @@ export async function isKeptOut(entrance: OwnEntrance, visit: VisitResult, probe
   if (isBarred) return status < 500 && (isRefusal || hasFailed);
   if (declaration.mayBeRefused === true && isRefusal) return true;
   if (!entrance.isFromLoopback) return false;
-  // Releases up to 0.6.0 asked from the loopback address. Rules that Starling does not read may treat the own address differently.
+  // An `entrances.json` up to 0.6.0 has the answers to the loopback address.
+  // Rules that Starling does not read may treat the own address differently.
   if (isUnreached(outcome)) {
     const target = {
       protocol: 'tcp',

@@ -48,7 +48,6 @@ export class KnownSites {
   readonly #entrances: readonly Entrance[];
   readonly #byBackend: ReadonlyMap<string, readonly Entrance[]>;
   readonly #byCounterTag: ReadonlyMap<number, readonly { readonly name: string }[]>;
-  readonly #untagged: ReadonlySet<string>;
   readonly #names: ReadonlySet<string>;
   readonly #failing: ReadonlySet<string>;
   readonly #closed: ReadonlySet<string>;
@@ -81,11 +80,6 @@ export class KnownSites {
       scope === hostScope ? (lists[0]?.entrances ?? []) : ofCluster.map(({ name, facts }) => ({ ...facts, name }));
     this.#byBackend = groupBy(this.#entrances, ({ backend }) => backend);
     this.#byCounterTag = groupBy(ofCluster.flatMap(agreedTagsOf), ({ tag }) => tag);
-    this.#untagged = new Set(
-      ofCluster.flatMap(({ name, probers }) =>
-        [...probers.values()].some(({ counterTags }) => counterTags) ? [] : name,
-      ),
-    );
     this.#names = new Set([...this.#entrances, ...checks].map(({ name }) => name));
     const failing = lists.flatMap(({ entrances }) => entrances.filter(isFailing).map(({ name }) => name));
     this.#failing = new Set([...failing, ...surroundings.failingChecks]);
@@ -141,11 +135,6 @@ export class KnownSites {
     return entrances.flatMap(({ name, usual }) =>
       usual === 'page' && !this.isFailing(name) ? this.#publicNameOf(name) : [],
     );
-  }
-
-  /** Whether only nodes of a release up to 0.7.0 list the site, which do not name its counters. */
-  lacksCounterTags(site: string): boolean {
-    return this.#untagged.has(site);
   }
 
   /**

@@ -25,7 +25,7 @@ export interface JudgeMemory extends Readonly<Record<Sign, EvidenceState>> {
   /** The usual number of good answers a second. */
   readonly goodRate: number;
   readonly countedAtMs: number;
-  /** Releases up to 0.8.0 have not stored this part. */
+  /** Absent in the files of releases up to 0.8.0. */
   readonly rejections?: RejectionMemory;
 }
 

@@ -196,11 +196,10 @@ export class OwnCounters {
 
 /**
  * The name is the id of the finding, so an alarm keeps the name and the sites with which it began. A closed site may be no
- * entrance for a while, and keeps its counter too, as does a site that only earlier releases list.
+ * entrance for a while, and keeps its counter too.
  */
 function keepsSites(known: OwnCounter, present: Attribution, sites: KnownSites): boolean {
-  const isKept = (site: string): boolean => isDormant(site, sites) || sites.lacksCounterTags(site);
-  return known.judge.hasFinding || (present.sites.length === 0 && known.sites.some(isKept));
+  return known.judge.hasFinding || (present.sites.length === 0 && known.sites.some((site) => isDormant(site, sites)));
 }
 
 function isDormant(site: string, sites: KnownSites): boolean {

@@ -29,24 +29,29 @@ export const alertmanager: Receiver = {
     jsonRequest(items.map((item) => alertOf(item, context, url?.searchParams.get('names') === 'shared'))),
 };
 
-/**
- * Returns an alert's labels for Alertmanager. `id`, `subject` and `zone` are left out while a notifying node runs an
- * old release without these labels, since one problem would otherwise become two alerts. The same holds for `incident`
- * and `role`.
- */
+/** Returns an alert's labels for Alertmanager, without the empty labels. */
 export function labelsOf(
-  { finding, zone, incident }: MessageItem,
-  { cluster, hasOldSenders, groupsIncidents }: Pick<MessageContext, 'cluster' | 'hasOldSenders' | 'groupsIncidents'>,
+  { finding, zone = '', incident }: MessageItem,
+  { cluster }: Pick<MessageContext, 'cluster'>,
 ): Record<string, string> {
   const { cause, id: problem, severity, node, name, subject, kubernetesCluster = '' } = finding;
-  const labels = { alertname: alertNameOf(cause), cluster, cause, problem, severity, node, name };
-  const added = hasOldSenders
-    ? {}
-    : { id: node, subject: subject.type, zone: zone ?? '', k8s_cluster_name: kubernetesCluster };
   const causeKey = incident?.causeKey ?? finding.key;
-  const role = causeKey === finding.key ? 'cause' : 'affected';
-  const grouping = groupsIncidents === true ? { incident: incidentLabelOf(causeKey), role } : {};
-  return Object.fromEntries(Object.entries({ ...labels, ...added, ...grouping }).filter(([, value]) => value !== ''));
+  const labels = {
+    alertname: alertNameOf(cause),
+    cluster,
+    cause,
+    problem,
+    severity,
+    node,
+    name,
+    id: node,
+    subject: subject.type,
+    zone,
+    k8s_cluster_name: kubernetesCluster,
+    incident: incidentLabelOf(causeKey),
+    role: causeKey === finding.key ? 'cause' : 'affected',
+  };
+  return Object.fromEntries(Object.entries(labels).filter(([, value]) => value !== ''));
 }
 
 function alertOf(item: MessageItem, context: MessageContext, hasSharedName: boolean): object {

@@ -8,7 +8,7 @@ import { alertmanager, ntfy, webhook } from './index.js';
 
 const node = 'ab'.repeat(32);
 const now = new Date('2026-12-18T15:00:00Z');
-const context = { cluster: 'lab', sender: 'node-1', pageUrl: 'https://page.example/', hasOldSenders: false, now };
+const context = { cluster: 'lab', sender: 'node-1', pageUrl: 'https://page.example/', now };
 const client = new HttpClient({ environment: {}, userAgent: 'test' });
 
 function item(text: string, fields: Partial<MessageItem> = {}): MessageItem {
@@ -162,7 +162,7 @@ it('the subject of a mail names the service, and a webhook gets the same parts a
   });
 });
 
-it('a webhook keeps the fields of the first release, and limits its findings', () => {
+it('a webhook gets the documented fields, and limits its findings', () => {
   const one = item('/data is 97.1 % full');
   const bodyOf = (...items: Notification['items']): unknown =>
     JSON.parse(webhook.request({ items }, { ...context, pageUrl: null }).body);

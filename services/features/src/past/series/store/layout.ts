@@ -104,7 +104,7 @@ export function decodeEntry(block: Uint8Array): Entry | null {
   if (!isIntact(block)) return null;
   const reader = new Reader(block, entryHeaderBytes);
   const text = (): string => reader.text(entryBytes);
-  // Only release 0.7.0 reads the flags, of which the first is `isZeroWhenAbsent`.
+  // The series files have a byte of flags here, which has no use any more.
   reader.u8();
   const head = { name: text(), unit: text(), source: text() };
   const attributes = Object.fromEntries(Array.from({ length: reader.u8() }, () => [text(), text()] as const));

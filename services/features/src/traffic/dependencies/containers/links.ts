@@ -18,7 +18,7 @@ export interface ContainerLink {
   readonly state: (typeof linkStates)[number];
   /** Since when the link fails or its server is gone, as a Unix time by the node's clock; otherwise 0. */
   readonly sinceMs: number;
-  /** The server's ports that the client uses. A node of release 0.4.0 or earlier does not publish them. */
+  /** The server's ports that the client uses. Stored bundles up to 0.4.0 lack these ports. */
   readonly ports?: readonly number[];
 }
 
@@ -45,7 +45,7 @@ export const containerLinksKind: RecordKind<readonly ContainerLink[]> = {
   ...codecOf(
     field.extendedList<ContainerLink, 'ports'>(linkField, maxLinks, { ports: [field.list(portField, 4), []] }),
   ),
-  // Earlier releases accept no larger record.
+  // Release 0.9.0 accepts no larger record.
   maxBytes: field.list(linkField, maxLinks).maxBytes,
 };
 
