@@ -13,7 +13,6 @@ import {
   type EngineEvent,
   type Input,
   kinds,
-  limits,
   type Output,
   seededRandom,
   signingInput,
@@ -24,6 +23,8 @@ import type { DigestEntry, Message, RelayedBundle, Push } from '../../services/g
 import {
   credentialRecord,
   descriptorRecord as simulatedDescriptorRecord,
+  kindRoles,
+  roleKinds,
   sampleRecord as simulatedSampleRecord,
   signedBundle,
   type SignedBundleOptions,
@@ -40,7 +41,7 @@ import {
   toyVerify,
 } from '../protocol/simulator/src/toy-crypto.js';
 
-export { clusterTag, credentialRecord, epochMs, maxDatagramBytes, type ToyKey, toyKey };
+export { clusterTag, credentialRecord, epochMs, maxDatagramBytes, roleKinds, type ToyKey, toyKey };
 
 export const metrics = [{ name: 'm', attributes: {}, unit: '1', type: 'gauge' as const, exponent: 0 }];
 
@@ -97,6 +98,7 @@ export class CoreRig {
       sampleIntervalMs: 1_000,
       connections: { type: 'logarithmic' },
       understoodKinds: options.understoodKinds ?? [],
+      kindRoles,
       capabilities: options.capabilities ?? [],
       isIdleEnabled: options.isIdleEnabled ?? false,
       compression: options.compression,
@@ -135,10 +137,13 @@ export class CoreRig {
     this.nowMs = untilMs;
   }
 
-  /** Lets silent members fail, and then so much time pass in one step that they are forgotten. */
-  skipFailedRetention(): void {
+  /** Lets a silent member fail, and dismisses it, so that the core forgets it. */
+  forget({ id }: ToyKey): void {
     this.advance(60_000);
-    this.nowMs += limits.failedRetentionMs;
+    const { incarnation = 0, sequence = 0 } = this.engine.bundlesOf(id)[0]?.bundle ?? {};
+    const payload = encodeBundleReferences([{ nodeId: id, incarnation, sequence }]);
+    this.feed({ type: 'records-submitted', records: [{ kind: kinds.dismissals, payload }] });
+    this.feed({ type: 'sampled', values: [1] });
     this.advance(2_000);
   }
 

@@ -13,7 +13,14 @@ import {
   encodeTrust,
   kinds,
 } from '@starling/gossip';
-import { type Condition, encodeConditions, encodeRecap, type Recap } from '@starling/features';
+import {
+  type Condition,
+  conditionsKind,
+  encodeConditions,
+  encodeRecap,
+  recapKind,
+  type Recap,
+} from '@starling/features';
 
 export interface MergedRecords {
   readonly origin: NodeId;
@@ -59,8 +66,8 @@ export class FakeCore {
     if (options.slowSample !== undefined)
       records.push({ kind: kinds.slowSample, payload: encodeSlowSample(options.slowSample) });
     if (options.conditions !== undefined)
-      records.push({ kind: kinds.conditions, payload: encodeConditions(options.conditions) });
-    if (options.recap !== undefined) records.push({ kind: kinds.recap, payload: encodeRecap(options.recap) });
+      records.push({ kind: conditionsKind.number, payload: encodeConditions(options.conditions) });
+    if (options.recap !== undefined) records.push({ kind: recapKind.number, payload: encodeRecap(options.recap) });
     records.push(...(options.records ?? []));
     const draft = { clusterTag: new Uint8Array(8), origin, incarnation, sequence, timeMs, lifetimeMs: 30, records };
     const decoding = decodeBundle(appendSignature(encodeBundle(draft), new Uint8Array(64)));

@@ -113,8 +113,8 @@ it('an incident of an unknown type is skipped', () => {
 
 it('the kinds have the roles with which released nodes publish them', () => {
   const numbersOf = (role: string) => recordKinds.flatMap((kind) => (kind.role === role ? kind.number : []));
-  expect(numbersOf('faults')).toEqual([kinds.conditions]);
-  const steady = [kinds.recap, kinds.increment, kinds.entrances, kinds.steadyVotes];
+  expect(numbersOf('faults')).toEqual([6]);
+  const steady = [9, 54, 56, 1_036];
   expect(new Set(numbersOf('steady'))).toEqual(new Set(steady));
-  expect(new Set(numbersOf('archive'))).toEqual(new Set([kinds.recapDetail, kinds.journal, kinds.month, kinds.year]));
+  expect(new Set(numbersOf('archive'))).toEqual(new Set([64, 65, 66, 67]));
 });

@@ -243,8 +243,6 @@ class GossipEngine implements Engine {
         return this.#watchedNodes.watchNetwork();
       case 'network-scraped':
         return this.#publisher.onScraped(input.intervalMs);
-      case 'sample-wanted':
-        return this.#publisher.measureIfStale();
       case 'question-submitted':
         return this.#questions.own.submit(input);
       case 'answer-submitted':

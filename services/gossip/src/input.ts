@@ -50,7 +50,7 @@ export interface RevokedIds {
 /** The address of a recent peer (PROTOCOL 6.11). */
 export interface RememberedPeer {
   readonly address: Address;
-  /** Null if an earlier release has stored the address, without the node. */
+  /** Null for an address from the entry `recent peers` of seed-addresses.json, which names no nodes. */
   readonly nodeId: NodeId | null;
 }
 
@@ -96,8 +96,6 @@ export type Input =
    * that field, it wants every sample that they measure (PROTOCOL 8.21).
    */
   | { readonly type: 'network-scraped'; readonly intervalMs?: number }
-  /** Makes an idle node publish a fresh sample. Only programs for releases up to 0.7.0 give this input. */
-  | { readonly type: 'sample-wanted' }
   /** The application asks other members. Events with the same ticket bring their answers, and the end (PROTOCOL 7.10). */
   | {
       readonly type: 'question-submitted';

@@ -7,11 +7,12 @@ import {
   descriptorRecord,
   firstBundleOf,
   metrics,
+  roleKinds,
   sampleOf,
   sampleRecord,
   toyKey,
 } from '../../../test/support/core-rig.js';
-import { kinds } from './format/released-kinds.js';
+import { kinds } from './format/bundle.js';
 import { encodeCapabilities, protocolCapabilities } from './format/capabilities.js';
 import { limits, republishIntervalMs } from './limits.js';
 
@@ -44,15 +45,13 @@ function largeNetwork(isIdleEnabled = false) {
 }
 
 describe('In a large network, a node', () => {
-  it('repeats its credential rarely, and soon for an older node (PROTOCOL 8.8)', () => {
-    const { rig, source, run } = largeNetwork();
+  it('repeats its credential rarely (PROTOCOL 8.8)', () => {
+    const { run } = largeNetwork();
     expect(run(2 * limits.republishIntervalMs, kinds.credential)).toBe(0);
-    const older = toyKey(9, members);
-    rig.push(source, [bundleOf(older, { sequence: 1, lifetimeMs: 0, records: [credentialRecord(older)] })]);
-    expect(run(10 * intervalMs, kinds.credential)).toBe(1);
+    expect(run(republishIntervalMs(members), kinds.credential)).toBeGreaterThan(0);
   });
 
-  it('rests, except for a waiting record and while a node of an older release is a member (PROTOCOL 8.20)', () => {
+  it('rests, except for a waiting record and while a member lacks the capability (PROTOCOL 8.20)', () => {
     const { rig, source, run } = largeNetwork(true);
     run(7 * intervalMs, kinds.sample);
     expect(run(12 * intervalMs, kinds.sample)).toBe(2);
@@ -62,10 +61,6 @@ describe('In a large network, a node', () => {
     const records = [{ kind: kinds.capabilities, payload: encodeCapabilities({ kinds: [], names }) }];
     rig.push(source, [bundleOf(toyKey(9, 7), { sequence: 2, lifetimeMs: 0, records })]);
     expect(run(12 * intervalMs, kinds.sample)).toBe(12);
-  });
-
-  it('repeats it within the longer interval', () => {
-    expect(largeNetwork().run(republishIntervalMs(members) + 10 * intervalMs, kinds.credential)).toBeGreaterThan(0);
   });
 
   it('publishes slow values with every tenth measurement, although each has them (PROTOCOL 4.7)', () => {
@@ -90,7 +85,7 @@ it('a new text of a condition causes no urgent bundle in a network of 200 (PROTO
   rig.feed({ type: 'sampled', values: [1] });
   const isSentAtOnce = (isUrgent: boolean) => {
     rig.clear();
-    rig.feed({ type: 'records-submitted', records: [{ kind: kinds.conditions, payload, isUrgent }] });
+    rig.feed({ type: 'records-submitted', records: [{ kind: roleKinds.faults, payload, isUrgent }] });
     rig.advance(1_000);
     return rig.all('bundle-merged').some((merged) => !merged.kinds.includes(kinds.sample));
   };

@@ -143,7 +143,7 @@ export const limits = {
   maxCompressionRatio: 32,
   /** Hop counts are capped at this value. */
   maxHops: 64,
-  /** Ages are capped at this value, which is beyond `failedRetentionMs`. */
+  /** Ages are capped at this value. */
   maxAgeMs: 691_200_000,
   /** How much older than its accepted age an urgent bundle may be called when it is relayed. */
   maxCutAgeMs: 2_500,
@@ -216,7 +216,7 @@ export const limits = {
   expiredCredentialGraceMs: 60_000,
   /** An unknown origin is admitted as failed if the measured age of its sample is greater. */
   maxSampleAgeMs: 900_000,
-  /** How often a node publishes all its records again; shorter than `maxSampleAgeMs`, so that older nodes admit it as alive. */
+  /** How often a node publishes all its records again. */
   republishIntervalMs: 600_000,
   /** In a large network, that interval is this long for each member. */
   republishPerMemberMs: 3_000,
@@ -269,7 +269,7 @@ export const limits = {
   maxWatchedSamplesPerSecond: 20,
   /** How long a node is watched after somebody looked at it. */
   watchMs: 60_000,
-  /** How long a node stays awake after its rest was ended, or after an event while a member has not announced `live`. */
+  /** How long a node stays awake after its rest was ended. */
   awakeMs: 60_000,
   /** How long a node stays awake after its start, its first peer, or the loss of its last peer. */
   joiningMs: 10_000,
@@ -330,7 +330,7 @@ export const limits = {
   restoreGracePeriods: 60,
   /** Minimum from failed to archived, in protocol periods. */
   minFailedPeriods: 3,
-  /** How long the records of a member that failed or shut down are kept after its last heartbeat, while a node without `keeps-absent` is present. */
+  /** A node that was off for longer restores only the members whose newest bundle is younger than this. */
   failedRetentionMs: 604_800_000,
   /** Members that failed longer than `retentionMs` ago. */
   maxFailedOrigins: 1_024,
@@ -378,7 +378,7 @@ export function aliveForMs({ lifetimeMs }: { readonly lifetimeMs: number }, prot
   return lifetimeMs + (limits.suspicionPeriods + limits.failurePeriods) * protocolPeriodMs;
 }
 
-/** The longest time until a node publishes all its records again, unless an older node is among the members (PROTOCOL 8.8). */
+/** The longest time until a node publishes all its records again (PROTOCOL 8.8). */
 export function republishIntervalMs(members: number): number {
   return Math.max(limits.republishIntervalMs, limits.republishPerMemberMs * members);
 }

@@ -1,13 +1,22 @@
 /** What lets later releases add to the protocol (PROTOCOL 4.13, 4.14, 7.1, 8.8, 9.2). */
 import { describe, expect, it } from 'vitest';
 import { CoreNetwork } from '../../../test/support/core-network.js';
-import { bundleOf, CoreRig, firstBundleOf, helloOf, type ToyKey, toyKey } from '../../../test/support/core-rig.js';
-import { kinds } from './format/released-kinds.js';
+import {
+  bundleOf,
+  CoreRig,
+  firstBundleOf,
+  helloOf,
+  roleKinds,
+  type ToyKey,
+  toyKey,
+} from '../../../test/support/core-rig.js';
+import { kinds } from './format/bundle.js';
 import { decodeCapabilities, encodeCapabilities } from './format/capabilities.js';
 import { decodeMessage, encodeMessage } from './format/codec.js';
 import type { DigestEntry } from './format/message.js';
 import type { SubmittedRecord } from './input.js';
 import { limits } from './limits.js';
+import { hashRecord } from './state/origin.js';
 
 const peer = toyKey(15, 1);
 const other = toyKey(15, 2);
@@ -101,7 +110,7 @@ describe('volatile kinds', () => {
       network.run(20);
     };
     network.connectLine([a, b]);
-    publish([{ kind: kinds.recap, payload: new Uint8Array(5_000) }]);
+    publish([{ kind: roleKinds.steady, payload: new Uint8Array(5_000) }]);
     for (let i = 0; i < 3; i++) publish([]);
     const isLost = (bytes: Uint8Array) => ['ihave', 'eager'].includes(pathOf(bytes));
     network.world.transport.drops = (from, _to, bytes) => from === a && isLost(bytes);
@@ -128,11 +137,10 @@ describe('volatile kinds', () => {
     }
   });
 
-  function digestFor(names: string[]) {
+  function digestsAroundVolatileRecord() {
     const rig = new CoreRig();
     const connection = rig.connect(peer);
     rig.push(connection, [firstBundleOf(peer), firstBundleOf(other)]);
-    rig.push(connection, [announcement(peer, names)]);
     const nextDigest = () => {
       rig.clear();
       rig.advance(limits.digestReplyDeadlineMs + 1_500);
@@ -150,15 +158,14 @@ describe('volatile kinds', () => {
     return { rig, connection, before, after: nextDigest() };
   }
 
-  it('stay in the fingerprint for a peer that has not announced the capability', () => {
-    const [older, newer] = [digestFor([]), digestFor(['volatile-kinds'])];
-    expect(older.after.fingerprint).not.toBe(older.before.fingerprint);
-    expect(newer.after.fingerprint).toBe(newer.before.fingerprint);
+  it('are left out of the fingerprint', () => {
+    const { before, after } = digestsAroundVolatileRecord();
+    expect(after.fingerprint).toBe(before.fingerprint);
   });
 
   it('cause no repair in either form of the fingerprint', () => {
-    const { rig, connection, before, after } = digestFor([]);
-    for (const fingerprint of [before.fingerprint, after.fingerprint]) {
+    const { rig, connection, after } = digestsAroundVolatileRecord();
+    for (const fingerprint of [after.fingerprint, (after.fingerprint ^ hashRecord(kinds.lastVolatile, 2)) >>> 0]) {
       rig.clear();
       const entries = [{ ...after, fingerprint }];
       rig.receive(connection, { type: 'digest', from: after.prefix, to: after.prefix, entries });

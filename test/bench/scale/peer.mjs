@@ -3,6 +3,7 @@
  * only in memory. They deliver the bundles of the machines, and take their share of digests and announcements.
  */
 import { createHash, sign, X509Certificate } from 'node:crypto';
+import { recordKinds } from '@starling/features';
 import {
   createEngine,
   decodeMessage,
@@ -51,6 +52,7 @@ export async function openPeer({ identity, port, model, records, verifyCredentia
       credential: makeCredential({ clusterTag, nodeId, ...tls }),
       descriptor: { ...model.descriptor, name },
       understoodKinds: model.capabilities.kinds,
+      kindRoles: new Map(recordKinds.flatMap(({ number, role }) => (role === undefined ? [] : [[number, role]]))),
       advertise: null,
       sampleIntervalMs: 1_000,
       isIdleEnabled: true,

@@ -16,7 +16,15 @@ import {
   signingInputOfBundle,
   toMultiple,
 } from '@starling/gossip';
-import { type Condition, encodeConditions, encodeRecap, recapSteps, type RecordKind } from '@starling/features';
+import {
+  type Condition,
+  conditionsKind,
+  encodeConditions,
+  encodeRecap,
+  recapKind,
+  recapSteps,
+  type RecordKind,
+} from '@starling/features';
 import { mainMetrics } from '@starling/contract';
 import type { TlsCertificates } from '@starling/runtime/certificates';
 import { clusterTagOf, makeCredential } from '../../../services/network/src/certificates/credential.js';
@@ -165,8 +173,8 @@ export class MadeUpNode {
       records.push({ kind: kinds.slowSample, payload: encodeSlowSample({ descriptorSequence, multiples: slow }) });
     const recap = this.#recapAt(atMs);
     if (this.#newConditions !== null)
-      records.push({ kind: kinds.conditions, payload: encodeConditions(this.#newConditions) });
-    if (recap !== null) records.push({ kind: kinds.recap, payload: recap });
+      records.push({ kind: conditionsKind.number, payload: encodeConditions(this.#newConditions) });
+    if (recap !== null) records.push({ kind: recapKind.number, payload: recap });
     if (atMs - this.#featureRecordsAtMs >= featureRecordIntervalMs) {
       this.#featureRecordsAtMs = atMs;
       records.push(...this.#featureRecords.map((recordAt) => recordAt(atMs)));

@@ -14,7 +14,6 @@ import { checkCredential, decodeCredential } from '@starling/gossip/format';
 import { CertificateError, OpenSslCertificate, parseCertificates, parseRoots } from '@starling/runtime/certificates';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import { chainError } from '../../../services/gossip/src/format/certificate-chain.js';
 import {
   checkNodeCertificates,
   type NodeCertificates,
@@ -133,18 +132,6 @@ function chainOf({ credential }: NodeCertificates): OpenSslCertificate[] {
   return (decodeCredential(credential)?.chain ?? []).map((der) => new OpenSslCertificate(der));
 }
 
-/** Release 0.8.0 demands an exact chain of valid certificates, whose last issuer is any valid trusted certificate. */
-function isAcceptedByRelease(certificates: NodeCertificates): boolean {
-  const chain = chainOf(certificates);
-  const decoded = chain.map((certificate) => certificate.decoded);
-  return certificates.roots.certificates.some(
-    (root) =>
-      chainError(decoded, root.decoded) === null &&
-      chain.every((certificate, i) => certificate.isSignedBy(chain[i + 1] ?? root)) &&
-      [...decoded, root.decoded].every(({ notAfterMs }) => notAfterMs >= nowMs),
-  );
-}
-
 /** Returns the verdicts of a node and of the web UI on a credential. */
 async function verdictsOn(credential: Uint8Array, trustPem: string): Promise<[node: string, browser: string]> {
   const context = { cluster, clusterTag: clusterTagOf(cluster), acceptsShared: false, wallMs: nowMs };
@@ -193,7 +180,6 @@ describe('on generated files', () => {
         expect(isVerifiedByOpenSsl({ leafPem: started.chainPem, trustPem: started.rootsPem })).toBe(true);
         const trusted = parseCertificates(files.trustPem)?.map(String);
         expect(trusted).toEqual(expect.arrayContaining(parseCertificates(started.rootsPem)?.map(String) ?? []));
-        expect(isAcceptedByRelease(started)).toBe(true);
         expect(await verdictsOn(started.credential, files.trustPem)).toEqual(['admitted', 'admitted']);
       }),
       { numRuns, unbiased: true },

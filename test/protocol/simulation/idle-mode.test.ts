@@ -1,5 +1,6 @@
 /** A network that nobody looks at (PROTOCOL 8.15 to 8.18), in virtual time. */
 import { kinds, limits, type MemberState } from '@starling/gossip';
+import { roleKinds } from '../simulator/src/bundles.js';
 import { describe, expect, it } from 'vitest';
 import { faultFreeLinks } from '../simulator/src/link-faults.js';
 import type { SimulatedNode } from '../simulator/src/simulated-node.js';
@@ -187,12 +188,12 @@ describe('An idle network', () => {
   it('spreads a new condition at once, after which only its own node measures often', () => {
     const { world, nodes, act, run, reviews } = idleNetwork(10);
     const node = nodes[4]!;
-    const record = { kind: kinds.conditions, payload: Uint8Array.of(0), isUrgent: true };
+    const record = { kind: roleKinds.faults, payload: Uint8Array.of(0), isUrgent: true };
     reviews.clear();
     act(() => world.give(node, { type: 'records-submitted', records: [record] }));
     run(1_000);
     const hasCondition = ({ engine }: SimulatedNode) =>
-      engine!.bundlesOf(node.key.id).some(({ bundle }) => bundle.has(kinds.conditions));
+      engine!.bundlesOf(node.key.id).some(({ bundle }) => bundle.has(roleKinds.faults));
     expect([nodes.filter(hasCondition).length, reviews.size]).toEqual([10, 10]);
     const samples = run(59_000);
     const count = (at: SimulatedNode, of: SimulatedNode) =>

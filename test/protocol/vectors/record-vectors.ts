@@ -19,7 +19,7 @@ import {
   signingInput,
   toHex,
 } from '@starling/gossip';
-import { encodeConditions, encodeRecap } from '@starling/features';
+import { conditionsKind, encodeConditions, encodeRecap, recapKind } from '@starling/features';
 import { clusterTagOf } from '../../../services/network/src/certificates/credential.js';
 import { nodeCredential } from './credential-vectors.js';
 import { keyOf, plain, type Plain, type SigningKey, signWith } from './keys.js';
@@ -103,7 +103,7 @@ function recordsOf(
     farewell: { kind: kinds.farewell, payload: new Uint8Array(0) },
     trust: { kind: kinds.trust, payload: encodeTrust([new Uint8Array(32).fill(9), new Uint8Array(32).fill(1)]) },
     conditions: {
-      kind: kinds.conditions,
+      kind: conditionsKind.number,
       payload: encodeConditions([
         {
           id: 'filesystem-full:/',
@@ -124,7 +124,7 @@ function recordsOf(
       ]),
     },
     recap: {
-      kind: kinds.recap,
+      kind: recapKind.number,
       payload: encodeRecap({
         endMs: timeMs,
         lag: 3,

@@ -206,7 +206,7 @@ it('rejects the incarnation of an equivocation even after the origin was forgott
     firstBundleOf(other),
     bundleOf(other, { sequence: 1, records: [credentialRecord(other), sampleRecord(7)] }),
   ]);
-  rig.skipFailedRetention();
+  rig.forget(other);
   expect(rig.all('member-forgotten').map(({ origin }) => origin)).toContain(other.id);
   rig.clear();
   rig.push(connection, [firstBundleOf(other, 1, rig.nowMs), sampleOf(other, 2, rig.nowMs)]);
@@ -272,7 +272,7 @@ describe('a forgotten origin', () => {
     const connection = rig.connect(toyKey(1, 3));
     rig.push(connection, [firstBundleOf(other)]);
     rig.push(connection, [sampleOf(other, 9, rig.nowMs)]);
-    rig.skipFailedRetention();
+    rig.forget(other);
     expect(rig.all('member-forgotten').map(({ origin }) => origin)).toEqual([other.id]);
     rig.clear();
     return { rig, connection };

@@ -239,13 +239,14 @@ it('sends the newest bundle of a forgotten origin to that origin only, when it r
   const informed = rig.connect(other);
   const later = firstBundleOf(restored, 6, rig.nowMs);
   rig.push(informed, [later]);
-  rig.skipFailedRetention();
+  rig.forget(restored);
   expect(rig.all('member-forgotten')).toHaveLength(1);
+  const prefix = restored.publicKey.slice(0, 8);
   const digest = {
     type: 'digest',
-    from: new Uint8Array(8),
-    to: last,
-    entries: [{ prefix: restored.publicKey.slice(0, 8), incarnation: 6, sequence: 1, fingerprint: 0 }],
+    from: prefix,
+    to: prefix,
+    entries: [{ prefix, incarnation: 6, sequence: 1, fingerprint: 0 }],
   } as const;
   rig.clear();
   for (const connection of [rig.connect(restored), informed]) rig.receive(connection, digest);

@@ -350,14 +350,12 @@ export class AntiEntropy {
     const { origins, capabilities, catchUpPhase, nowMs } = this.#context;
     const wantsPresent = catchUpPhase.wantsPresent && capabilities.peerHas(peer, protocolCapabilities.presentFirst);
     this.#hasAskedForPresent ||= wantsPresent;
-    const omitsVolatile = capabilities.peerHas(peer, protocolCapabilities.volatileKinds);
     const entries: DigestEntry[] = [];
     let previous: Origin | undefined;
     for (const origin of originsBetween(origins, from, to)) {
       // Two ids with the same prefix cost 2^32 tries; the second is left to the broadcast tree.
       if (previous?.word0 === origin.word0 && previous.word1 === origin.word1) continue;
-      const { prefix, incarnation, sequence } = origin;
-      const fingerprint = omitsVolatile ? origin.stableFingerprint : origin.fingerprint;
+      const { prefix, incarnation, sequence, stableFingerprint: fingerprint } = origin;
       entries.push({ prefix, incarnation, sequence, fingerprint });
       previous = origin;
     }

@@ -7,8 +7,6 @@
  * - A roll call gets one sample as its answer (PROTOCOL 8.16).
  * - While somebody reads the network, or after its own conditions have changed, the node is live: it measures often,
  *   and sends these samples only to the readers (live-samples.ts).
- *
- * Nodes of 0.1.0 expect every node to wake for a minute after an event, so that still happens while one is a member.
  */
 import { kinds } from '../format/bundle.js';
 import { protocolCapabilities } from '../format/capabilities.js';
@@ -21,7 +19,6 @@ import type { LiveSamples } from './live-samples.js';
 export class IdleMode {
   readonly #context: Context;
   readonly #liveSamples: LiveSamples;
-  #eventAtMs = Number.NEGATIVE_INFINITY;
   #awakeUntilMs = Number.NEGATIVE_INFINITY;
   #liveUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -34,7 +31,7 @@ export class IdleMode {
   onMerged({ bundle, createdAtMs }: StoredBundle, previousState: MemberState | null): void {
     if (previousState === 'alive' && bundle.has(kinds.sample)) return;
     // The renewal of a lease changes nothing in the view, so it needs no review.
-    if (previousState === 'alive' && bundle.has(kinds.watched)) this.#noteEvent(createdAtMs);
+    if (previousState === 'alive' && bundle.has(kinds.watched)) this.#speedUp();
     else this.onEvent(createdAtMs);
   }
 
@@ -42,7 +39,7 @@ export class IdleMode {
   onEvent(atMs: number = this.#context.nowMs): void {
     const { timers, nowMs } = this.#context;
     this.#context.vigilantUntilMs = Math.max(this.#context.vigilantUntilMs, atMs + limits.vigilanceMs);
-    this.#noteEvent(atMs);
+    this.#speedUp();
     if (this.#context.isVigilant) this.#endCalm();
     if (this.#context.isIdle && this.#context.isVigilant) timers.setNoLaterThan('detect', nowMs + limits.reviewDelayMs);
   }
@@ -93,11 +90,6 @@ export class IdleMode {
     timers.setNoLaterThan('anti-entropy', nowMs + limits.idleIntervalMs);
   }
 
-  #noteEvent(atMs: number): void {
-    this.#eventAtMs = Math.max(this.#eventAtMs, atMs);
-    this.#speedUp();
-  }
-
   /** Makes an idle node awake or live at once, if it should be. */
   #speedUp(): void {
     const { isIdle, isLive, sampleRoundMs } = this.#context;
@@ -109,12 +101,10 @@ export class IdleMode {
   }
 
   #mayBeIdle(): boolean {
-    const { nowMs, mayBecomeIdle, catchUpPhase, capabilities } = this.#context;
+    const { nowMs, mayBecomeIdle, catchUpPhase } = this.#context;
     if (!mayBecomeIdle || catchUpPhase.isActive || nowMs < this.#awakeUntilMs) return false;
     // With many readers, one broadcast costs less than a copy for each reader.
-    if (this.#liveSamples.readers().length > limits.maxReaders) return false;
-    const isCalm = nowMs >= this.#eventAtMs + limits.awakeMs;
-    return capabilities.nodesWithout(isCalm ? protocolCapabilities.wakes : protocolCapabilities.live).length === 0;
+    return this.#liveSamples.readers().length <= limits.maxReaders;
   }
 
   #shouldBeLive(): boolean {

@@ -1,4 +1,4 @@
-/** Live samples at a reader and at a relay, and idle nodes among nodes of 0.1.0 (PROTOCOL 8.15, 8.16, 8.17). */
+/** Live samples at a reader and at a relay, and idle nodes (PROTOCOL 8.15, 8.16, 8.17). */
 import { describe, expect, it } from 'vitest';
 import {
   bundleOf,
@@ -6,12 +6,13 @@ import {
   firstBundleOf,
   lossReportOf,
   messagesOfType,
+  roleKinds,
   sampleOf,
   sampleRecord,
   type ToyKey,
   toyKey,
 } from '../../../../test/support/core-rig.js';
-import { kinds } from '../format/released-kinds.js';
+import { kinds } from '../format/bundle.js';
 import { encodeCapabilities, protocolCapabilities } from '../format/capabilities.js';
 import { decodeWatched, encodeWatched } from '../format/watched.js';
 import { limits } from '../limits.js';
@@ -22,11 +23,11 @@ const idleSampleOf = (key: ToyKey, sequence: number) =>
   bundleOf(key, { sequence, lifetimeMs: 600_000, records: [sampleRecord()] });
 
 /** An idle node with the peers `left` and `right`. The bundles of `far` arrive through `right`. */
-function idleRig(capabilitiesOfFar = allCapabilities) {
+function idleRig() {
   const rig = new CoreRig({ isIdleEnabled: true });
   const [toLeft, toRight] = [rig.connect(left), rig.connect(right)];
   for (const key of [left, right, far]) {
-    const payload = encodeCapabilities({ kinds: [], names: key === far ? capabilitiesOfFar : allCapabilities });
+    const payload = encodeCapabilities({ kinds: [], names: allCapabilities });
     const announcement = bundleOf(key, { sequence: 2, records: [{ kind: kinds.capabilities, payload }] });
     for (const bundle of [firstBundleOf(key), announcement, idleSampleOf(key, 3)])
       rig.push(key === left ? toLeft : toRight, [bundle]);
@@ -109,18 +110,11 @@ describe('A relay', () => {
 });
 
 describe('An idle node', () => {
-  it.each([
-    ['stays idle after an event if every member knows live samples', allCapabilities, true],
-    [
-      'wakes after an event while a node of 0.1.0 is a member',
-      allCapabilities.filter((name) => name !== 'live'),
-      false,
-    ],
-  ])('%s', (_, capabilities, isIdle) => {
-    const { rig, toRight } = idleRig(capabilities);
-    const conditions = { kind: kinds.conditions, payload: Uint8Array.of(0) };
-    rig.push(toRight, [bundleOf(far, { sequence: 4, records: [conditions] })]);
-    expect(rig.engine.isIdle()).toBe(isIdle);
+  it('stays idle after an event', () => {
+    const { rig, toRight } = idleRig();
+    const faults = { kind: roleKinds.faults, payload: Uint8Array.of(0) };
+    rig.push(toRight, [bundleOf(far, { sequence: 4, records: [faults] })]);
+    expect(rig.engine.isIdle()).toBe(true);
   });
 
   it('wakes when another process uses its key, so that it publishes its new incarnation at once', () => {

@@ -16,7 +16,6 @@ import {
   signingInputOfBundle,
 } from '../format/bundle.js';
 import type { NodeId } from '../format/bytes.js';
-import { protocolCapabilities } from '../format/capabilities.js';
 import type { LiveSample, RelayedBundle } from '../format/message.js';
 import { limits } from '../limits.js';
 import { storeViewDigest } from '../membership/view-digest.js';
@@ -74,8 +73,7 @@ export class LiveSamples {
 
   #forward(reader: Origin, { bytes, hops, ageMs }: RelayedBundle, sender: PeerConnection | null): void {
     const next = this.#nextHop(reader, sender);
-    // A peer of 0.1.0-beta would ban this node for a message of an unknown type.
-    if (next === undefined || !this.#context.capabilities.peerHas(next, protocolCapabilities.live)) return;
+    if (next === undefined) return;
     const bundle = { bytes, hops: hops + 1, ageMs: ageMs + next.roundTripMs / 2 };
     this.#outbox.send(next, { type: 'live', reader: reader.prefix, bundle }, 'best-effort');
   }

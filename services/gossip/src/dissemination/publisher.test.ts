@@ -5,13 +5,14 @@ import {
   credentialRecord,
   firstBundleOf,
   metrics,
+  roleKinds,
   sampleRecord,
   toyKey,
 } from '../../../../test/support/core-rig.js';
 import { toyCredential } from '../../../../test/protocol/simulator/src/toy-crypto.js';
 import { limits } from '../limits.js';
 import { decodeDescriptor } from '../format/descriptor.js';
-import { kinds } from '../format/released-kinds.js';
+import { kinds } from '../format/bundle.js';
 import { decodeSample, decodeSlowSample } from '../format/sample.js';
 
 const others = metrics.map((metric) => ({ ...metric, name: 'other' }));
@@ -202,9 +203,9 @@ it('republishes all records before the earlier ones are too old for new nodes (P
   expect(Math.min(...gapsMs)).toBeGreaterThanOrEqual(limits.republishIntervalMs / 2);
 });
 
-it('publishes its journal and its long history once, and never beside its credential (PROTOCOL 8.8)', () => {
+it('publishes an archive once, and never beside its credential (PROTOCOL 8.8)', () => {
   const rig = new CoreRig();
-  const archive = [kinds.recapDetail, kinds.journal, kinds.month, kinds.year];
+  const archive = [roleKinds.archive];
   rig.feed({ type: 'records-submitted', records: archive.map((kind) => ({ kind, payload: Uint8Array.of(1) })) });
   rig.feed(sampled);
   rig.feed(sampled);
@@ -215,9 +216,9 @@ it('publishes its journal and its long history once, and never beside its creden
   expect(kindsOf(rig)).toEqual([whole, [kinds.sample, ...archive], whole, [kinds.sample]]);
 });
 
-it('repeats its entrances and its history only with a renewed credential (PROTOCOL 8.8)', () => {
+it('repeats a steady report only with a renewed credential (PROTOCOL 8.8)', () => {
   const rig = new CoreRig();
-  const steady = [kinds.checkTotals, kinds.entrances, kinds.steadyVotes, kinds.increment];
+  const steady = [roleKinds.steady];
   rig.feed({ type: 'records-submitted', records: steady.map((kind) => ({ kind, payload: Uint8Array.of(1) })) });
   rig.feed(sampled);
   rig.nowMs += limits.republishIntervalMs;
@@ -225,7 +226,8 @@ it('repeats its entrances and its history only with a renewed credential (PROTOC
   rig.feed({ type: 'credential-renewed', credential: toyCredential(rig.key) });
   rig.feed(sampled);
   const whole = [kinds.credential, kinds.descriptor, kinds.sample, kinds.capabilities];
-  expect(kindsOf(rig)).toEqual([[...whole, ...steady], whole, [...whole, ...steady]]);
+  const withSteady = [...whole, ...steady].sort((a, b) => a - b);
+  expect(kindsOf(rig)).toEqual([withSteady, whole, withSteady]);
 });
 
 describe('a received bundle of the own key (PROTOCOL 8.5)', () => {
@@ -251,12 +253,12 @@ describe('a received bundle of the own key (PROTOCOL 8.5)', () => {
 
   it('makes it repeat its history too, which it otherwise never repeats', () => {
     const rig = new CoreRig({ incarnation: 3 });
-    rig.feed({ type: 'records-submitted', records: [{ kind: kinds.recap, payload: Uint8Array.of(1) }] });
+    rig.feed({ type: 'records-submitted', records: [{ kind: roleKinds.steady, payload: Uint8Array.of(1) }] });
     rig.feed(sampled);
     rig.push(rig.connect(toyKey(13, 1)), [firstBundleOf(rig.key, 9)], 'anti-entropy');
     rig.feed(sampled);
     expect(published(rig).at(-1)?.incarnation).toBe(10);
-    expect(kindsOf(rig).at(-1)).toContain(kinds.recap);
+    expect(kindsOf(rig).at(-1)).toContain(roleKinds.steady);
   });
 
   it('of this incarnation that the node did not issue does so too', () => {

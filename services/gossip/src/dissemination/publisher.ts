@@ -204,7 +204,7 @@ export class Publisher {
     if (!scrapePace.update(nowMs) || !isSmallEnoughForRest) return;
     if (scrapePace.ownMs === 0) rest.interrupt(nowMs);
     this.#pending.set(kinds.capabilities, this.#capabilities());
-    this.measureIfStale();
+    this.#measureIfStale();
   }
 
   #capabilities(): Uint8Array {
@@ -352,7 +352,7 @@ export class Publisher {
   }
 
   /** Asks for a measurement if this node is idle, and would have published one by now if it were awake. */
-  measureIfStale(): void {
+  #measureIfStale(): void {
     const { isIdle, nowMs, sampleIntervalMs } = this.#context;
     if (!isIdle || nowMs < this.#sampledAtMs + sampleIntervalMs) return;
     this.#isAnswerDue ||= !this.#context.isLive;
@@ -408,14 +408,11 @@ export class Publisher {
     this.requestSample();
   }
 
-  /** An older node takes a member for failed if the bundle with its credential is old (PROTOCOL 8.8). */
   get #isRepublishDue(): boolean {
-    const { nowMs, selfBytes, presentCount, capabilities } = this.#context;
+    const { nowMs, selfBytes, presentCount } = this.#context;
     // Between half and all of the interval, by this node's id, so that nodes that started together do not republish together.
     const elapsedMs = (nowMs - this.#republishedAtMs) / (0.5 + (selfBytes[0] as number) / 512);
-    if (elapsedMs < limits.republishIntervalMs) return false;
-    if (elapsedMs >= republishIntervalMs(presentCount)) return true;
-    return capabilities.nodesWithout(protocolCapabilities.holdsBundles).length > 0;
+    return elapsedMs >= republishIntervalMs(presentCount);
   }
 
   /** Publishes all current records again with the next sample, for nodes that joined since (PROTOCOL 8.8). */

@@ -6,7 +6,6 @@
  */
 import type { NodeId } from '../format/bytes.js';
 import { kinds } from '../format/bundle.js';
-import { protocolCapabilities } from '../format/capabilities.js';
 import { decodeWatched, encodeWatched, type SampleDemand } from '../format/watched.js';
 import { limits } from '../limits.js';
 import { BoundedMap } from '../state/bounded-map.js';
@@ -102,13 +101,10 @@ export class WatchedNodes {
     this.#listener.publish(encodeWatched({ ids, demand: this.#demand() }));
   }
 
-  /** Returns null while a member could find the longer record malformed (PROTOCOL 4.13). */
+  /** Returns null in a network that is too large for its nodes to be idle or to rest. */
   #demand(): SampleDemand | null {
-    const { nowMs, origins, capabilities, isSmallEnoughForRest } = this.#context;
-    // Only members count. A peer that has just connected has announced nothing yet, and must not interrupt the lease.
-    const isOld = (origin: Origin): boolean =>
-      origin.isPresent && !capabilities.originHas(origin, protocolCapabilities.skipsUnknown);
-    if (!isSmallEnoughForRest || origins.all().some(isOld)) return null;
+    const { nowMs, isSmallEnoughForRest } = this.#context;
+    if (!isSmallEnoughForRest) return null;
     const leaseMs = this.#lease.remainingMs(nowMs);
     // A record repeats a recent request, since it may supersede the record with that request on the way.
     return { leaseMs, asksForSamples: nowMs <= this.#askedAtMs + limits.watchDelayMs / 2 };

@@ -11,7 +11,10 @@ export interface Capabilities {
   readonly names: readonly string[];
 }
 
-/** What this implementation of the protocol announces. A new message type or a new field gets a name here. */
+/**
+ * What this implementation of the protocol announces. A new message type or a new field gets a name here. Nodes of 0.9.0
+ * test every name: beside a member without `wakes`, for example, they never become idle.
+ */
 export const protocolCapabilities = {
   /** The node skips unknown messages, fields and list entries (PROTOCOL 4.13, 7.1). */
   skipsUnknown: 'skips-unknown',
@@ -21,7 +24,7 @@ export const protocolCapabilities = {
   holdsBundles: 'holds-bundles',
   /** The node wakes the network when its API is read, and starts roll calls (PROTOCOL 8.15, 8.16). */
   wakes: 'wakes',
-  /** The node keeps absent members beyond `failedRetentionMs`, and admits their old bundles (PROTOCOL 8.3). */
+  /** The node keeps absent members until they are dismissed, and admits their old bundles (PROTOCOL 8.3). */
   keepsAbsent: 'keeps-absent',
   /** The node may be idle, and publishes at once when it is woken. */
   idle: 'quiet',

@@ -34,7 +34,7 @@ export const codes: Readonly<Record<MessageType, number>> = {
   answer: 19,
   branch: 20,
 };
-/** A digest that asks only for the present has a code of its own, which earlier releases do not know. */
+/** A digest that asks only for the present has a code of its own. */
 const presentDigestCode = 21;
 /** Type 0 is malformed. Every other type that is not listed here belongs to a later release. */
 const knownCodes: ReadonlySet<number> = new Set([0, presentDigestCode, ...Object.values(codes)]);

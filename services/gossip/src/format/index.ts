@@ -9,6 +9,7 @@ export {
   type DecodedBundle,
   encodeBundle,
   isVolatileKind,
+  kinds,
   peekBundle,
   signatureOfBundle,
   signaturePrefix,
@@ -31,7 +32,6 @@ export type * from './message.js';
 export * from './node-lists.js';
 export { Reader } from './reader.js';
 export { type RejectionReason, rejectionReasons } from './rejection-reason.js';
-export { kinds } from './released-kinds.js';
 export type { Result } from './result.js';
 export * from './revocations.js';
 export * from './sample.js';

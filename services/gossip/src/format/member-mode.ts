@@ -5,6 +5,5 @@ export const modeLabel = 'starling.mode';
 
 /** Returns false for a member that applies no policy, evaluates no rule, and answers no question of the monitor. */
 export function runsMonitor({ labels }: { readonly labels: Readonly<Record<string, string>> }): boolean {
-  // A user of an earlier release may have given this label another value.
   return labels[modeLabel] !== 'telemetry' && labels[modeLabel] !== 'library';
 }

@@ -5,7 +5,7 @@ import { decodeNodeIds, encodeNodeIds } from './node-lists.js';
 import { Reader } from './reader.js';
 import { Writer } from './writer.js';
 
-/** What an origin wants from idle nodes. Releases before 0.2.0 omit these fields. */
+/** What an origin wants from idle nodes. A record may omit these fields, and then counts as a request for samples. */
 export interface SampleDemand {
   /** For how long the origin wants live samples, from the creation of the record (PROTOCOL 8.17). */
   readonly leaseMs: number;

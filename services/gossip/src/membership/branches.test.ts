@@ -43,21 +43,20 @@ describe('a seed', () => {
     return { rig, connect, announce };
   }
 
-  it('keeps and introduces the hosts of an earlier release, which send only joins', () => {
-    const { rig, connect } = createSeed();
-    const [asker, neighbour, stranger] = ['203.0.113.1', '203.0.113.1', '203.0.113.2'].map((source) => connect(source));
-    const join = { type: 'join', steps: 3, address: '192.168.1.5:9740' } as const;
-    rig.receive(asker!, join);
-    expect(sentTo(rig, neighbour!, 'join')).toEqual([]);
-    rig.advance(limits.handshakeDeadlineMs);
-    rig.receive(asker!, join);
+  it('introduces a host for its own join once the host has sent its role, and never for a relayed join', () => {
+    const { rig, connect, announce } = createSeed();
+    const neighbour = announce(connect('203.0.113.1'));
+    const asker = connect('203.0.113.1');
+    const join = { type: 'join', steps: 3, address: '192.168.1.6:9740' } as const;
+    rig.receive(asker, join);
+    expect(sentTo(rig, neighbour, 'join')).toEqual([]);
+    announce(asker, join.address);
+    rig.clear();
+    rig.receive(asker, join);
     // A relayed join may carry the address of a host behind any router.
-    rig.receive(asker!, { ...join, steps: 2, address: '192.168.1.6:9740' });
-    expect(sentTo(rig, neighbour!, 'join')).toEqual([{ ...join, steps: 0 }]);
-    expect([sentTo(rig, stranger!, 'join'), rig.dialled]).toEqual([[], []]);
-    connect('203.0.113.1');
-    expect(rig.engine.statistics().dependentPeers).toBe(3);
-    expect(rig.engine.rememberedPeers().map(({ address }) => address)).toEqual(['203.0.113.2:20003']);
+    rig.receive(asker, { ...join, steps: 2, address: '192.168.1.7:9740' });
+    expect(sentTo(rig, neighbour, 'join')).toEqual([{ ...join, steps: 0, dialler: prefixOf(keys[0]!) }]);
+    expect(rig.dialled).toEqual([]);
   });
 
   it('introduces two subnets behind one public address only if their hosts share a zone', () => {
@@ -65,7 +64,9 @@ describe('a seed', () => {
     const office = announce(connect('203.0.113.1', 'office'), '10.0.1.5:9740', [1]);
     const stranger = announce(connect('203.0.113.1', 'shop'), '10.0.2.5:9740', [2]);
     announce(connect('203.0.113.1', 'office'), '10.0.3.5:9740', [3]);
-    expect(sentTo(rig, office, 'join')).toEqual([{ type: 'join', steps: 0, address: '10.0.3.5:9740' }]);
+    expect(sentTo(rig, office, 'join')).toEqual([
+      { type: 'join', steps: 0, address: '10.0.3.5:9740', dialler: prefixOf(keys[0]!) },
+    ]);
     expect(sentTo(rig, stranger, 'join')).toEqual([]);
   });
 
@@ -176,7 +177,7 @@ describe('a host behind a router', () => {
     expect(rig.dialled).toEqual([seedAddress]);
   });
 
-  it('sends no role to a seed that would ban it for an unknown message', () => {
+  it('sends no role to a seed whose capabilities have not arrived', () => {
     const { rig, seed } = createHost([]);
     rig.advance(2_000);
     expect(sentTo(rig, seed, 'branch')).toEqual([]);

@@ -8,7 +8,6 @@
 import type { Outbox } from '../dissemination/outbox.js';
 import { kinds } from '../format/bundle.js';
 import { toHex } from '../format/bytes.js';
-import { protocolCapabilities } from '../format/capabilities.js';
 import type { Address, BranchMessage, BranchRole } from '../format/message.js';
 import { limits } from '../limits.js';
 import type { Context } from '../state/context.js';
@@ -22,8 +21,6 @@ interface BranchHost {
   readonly peer: PeerConnection;
   /** The IPv4 address or IPv6 /64 from which the peer's packets arrive. */
   readonly source: string;
-  /** False if the peer has sent no `branch` message, as a node of an earlier release does not. */
-  readonly hasAnnounced: boolean;
   readonly role: BranchRole;
   /** In hexadecimal; empty if unknown. */
   readonly lanId: string;
@@ -54,24 +51,17 @@ export class Branches {
 
   onRole(peer: PeerConnection, { role, address, lanId }: BranchMessage): void {
     if (role === 'reachable' && isPublicAddress(address)) return this.remove(peer);
-    this.#add(peer, { hasAnnounced: true, role, lanId: toHex(lanId), subnet: subnetOf(address) });
-  }
-
-  /**
-   * A peer at a public address has sent a join with a private address. A node of an earlier release shows only in this way
-   * that it is behind a router. Its neighbours may send all their joins through it, so they count as dependent too.
-   */
-  onPrivateJoin(peer: PeerConnection): void {
-    if (this.#hosts.has(peer)) return;
-    const source = networkOf(peer.address);
-    for (const other of this.#context.peers.connected())
-      if (!this.#hosts.has(other) && networkOf(other.address) === source) this.#addUnannounced(other);
-  }
-
-  onPeerUp(peer: PeerConnection): void {
-    const source = networkOf(peer.address);
-    if ([...this.#hosts.values()].some((host) => !host.hasAnnounced && host.source === source))
-      this.#addUnannounced(peer);
+    this.#hosts.set(peer, {
+      peer,
+      source: networkOf(peer.address),
+      role,
+      lanId: toHex(lanId),
+      subnet: subnetOf(address),
+      introductions: this.#hosts.get(peer)?.introductions ?? 0,
+    });
+    if (peer.isBranchHost) return;
+    peer.isBranchHost = true;
+    this.#addresses.forget(peer.address);
   }
 
   remove(peer: PeerConnection): void {
@@ -85,17 +75,16 @@ export class Branches {
    */
   introduce(peer: PeerConnection, address: Address): void {
     const asker = this.#hosts.get(peer);
-    if (asker === undefined || !this.#isSettled(asker)) return;
+    if (asker === undefined) return;
     if (isPublicAddress(address) && networkOf(address) !== asker.source) return;
     const neighbours = [...this.#hosts.values()]
-      .filter((other) => other !== asker && this.#isSettled(other) && this.#areNeighbours(asker, other))
+      .filter((other) => other !== asker && this.#areNeighbours(asker, other))
       .map((other) => other.peer);
     const next = predecessorsOf(peer, neighbours).slice(0, limits.introducedNeighbours);
     const receiver = next[asker.introductions % next.length];
     if (receiver === undefined) return;
     asker.introductions += 1;
-    const readsNames = this.#context.capabilities.peerHas(receiver, protocolCapabilities.namedDiallers);
-    const dialler = readsNames ? this.#context.origins.get(receiver.id ?? '')?.prefix : null;
+    const dialler = this.#context.origins.get(receiver.id ?? '')?.prefix;
     this.#outbox.send(receiver, { type: 'join', steps: 0, address, ...(dialler && { dialler }) });
   }
 
@@ -128,23 +117,6 @@ export class Branches {
 
   #dependents(): BranchHost[] {
     return [...this.#hosts.values()].filter(({ role }) => role === 'dependent');
-  }
-
-  #addUnannounced(peer: PeerConnection): void {
-    this.#add(peer, { hasAnnounced: false, role: 'dependent', lanId: '', subnet: '' });
-  }
-
-  #add(peer: PeerConnection, facts: Omit<BranchHost, 'peer' | 'source' | 'introductions'>): void {
-    const introductions = this.#hosts.get(peer)?.introductions ?? 0;
-    this.#hosts.set(peer, { ...facts, peer, source: networkOf(peer.address), introductions });
-    if (peer.isBranchHost) return;
-    peer.isBranchHost = true;
-    this.#addresses.forget(peer.address);
-  }
-
-  /** A join can overtake the `branch` message, without which strangers behind one carrier would pass as neighbours. */
-  #isSettled({ peer, hasAnnounced }: BranchHost): boolean {
-    return hasAnnounced || this.#context.nowMs - peer.openedAtMs >= limits.handshakeDeadlineMs;
   }
 
   #areNeighbours(a: BranchHost, b: BranchHost): boolean {

@@ -243,7 +243,7 @@ it('does not report a node that failed minutes ago as alive, nor one that is ali
   ]);
 });
 
-it('keeps an origin that shut down as long as a failed one, with records that arrive after its farewell', () => {
+it('keeps an origin that shut down, with records that arrive after its farewell', () => {
   const { rig, connection } = newcomer({ certificateEndMs: 1.5 * hourMs });
   const push = (bytes: Uint8Array) => rig.push(connection, [bytes], 'anti-entropy', { ageMs: hourMs - 2_000 });
   push(bundleOf(failed, { sequence: 4, records: [farewellRecord] }));
@@ -251,9 +251,6 @@ it('keeps an origin that shut down as long as a failed one, with records that ar
   expect(rig.engine.bundlesOf(failed.id).map(({ bundle }) => bundle.sequence)).toEqual([4, 3, 1]);
   rig.advance(2 * limits.retentionMs);
   expect([changes(rig), forgotten(rig)]).toEqual([[[null, 'left']], []]);
-  rig.nowMs += limits.failedRetentionMs - hourMs;
-  rig.advance(1_000);
-  expect(forgotten(rig)).toContain(failed.id);
 });
 
 it('forgets an origin that shut down when it is dismissed', () => {

@@ -5,13 +5,11 @@ import {
   credentialRecord,
   descriptorRecord,
   epochMs,
-  farewellRecord,
   retirementRecord,
   firstBundleOf,
   messagesOfType,
   sampleOf,
   sampleRecord,
-  type ToyKey,
   toyKey,
 } from '../../../../test/support/core-rig.js';
 import { toyCredentialFacts } from '../../../../test/protocol/simulator/src/toy-crypto.js';
@@ -88,52 +86,18 @@ it('does not forget live members when this node gets a peer again after a long t
   }
 });
 
-const farewellOf = (key: ToyKey) => bundleOf(key, { sequence: 2, records: [farewellRecord] });
-it.each([
-  ['failed', [], limits.failedRetentionMs],
-  ['shut down', [farewellOf(origin)], limits.failedRetentionMs],
-  ['retired', [bundleOf(origin, { sequence: 2, records: [retirementRecord] })], limits.retentionMs],
-] as const)(
-  'forgets an origin that %s a fixed time after its last heartbeat, however late it learned of it',
-  (_, last, retentionMs) => {
-    for (const ageMs of [0, limits.retentionMs / 2]) {
-      const rig = new CoreRig();
-      const connection = rig.connect(toyKey(11, 1));
-      rig.push(connection, [firstBundleOf(origin)], 'anti-entropy', { ageMs });
-      rig.push(connection, last, 'anti-entropy', { ageMs });
-      const forgetAtMs = rig.nowMs + retentionMs - ageMs;
-      rig.advance(60_000);
-      rig.nowMs = forgetAtMs - 2_000;
-      rig.advance(1_000);
-      expect(rig.all('member-forgotten')).toEqual([]);
-      rig.advance(3_000);
-      expect(rig.all('member-forgotten')).toMatchObject([{ origin: origin.id }]);
-      expect(rig.engine.statistics()).toMatchObject({ origins: 0, tombstones: 1 });
-    }
-  },
-);
-
-it('does not keep a failed origin for longer because this process was stalled', () => {
-  const rig = new CoreRig();
-  rig.push(rig.connect(toyKey(11, 1)), [firstBundleOf(origin)]);
-  rig.advance(60_000);
-  rig.nowMs += limits.failedRetentionMs;
-  rig.feed({ type: 'stalled', milliseconds: limits.failedRetentionMs });
-  rig.advance(1_000);
-  expect(rig.all('member-forgotten')).toHaveLength(1);
-});
-
-it('keeps a failed origin without samples for failedRetentionMs after its lifetime', () => {
-  const rig = new CoreRig();
-  const connection = rig.connect(toyKey(11, 1));
-  rig.push(connection, [bundleOf(origin, { sequence: 1, lifetimeMs: 3_600_000, records: [credentialRecord(origin)] })]);
-  rig.advance(3_600_000 + limits.retentionMs + 1_000);
-  expect(states(rig)).toEqual(['alive', 'suspect', 'failed']);
-  rig.nowMs = 3_600_000 + limits.failedRetentionMs - 1_000;
-  rig.advance(1_000);
-  expect(rig.all('member-forgotten')).toEqual([]);
-  rig.advance(2_000);
-  expect(rig.all('member-forgotten')).toHaveLength(1);
+it('forgets a retired origin a fixed time after its farewell, however late it learned of it', () => {
+  for (const ageMs of [0, limits.retentionMs / 2]) {
+    const rig = new CoreRig();
+    const connection = rig.connect(toyKey(11, 1));
+    for (const bytes of [firstBundleOf(origin), bundleOf(origin, { sequence: 2, records: [retirementRecord] })])
+      rig.push(connection, [bytes], 'anti-entropy', { ageMs });
+    rig.advance(limits.retentionMs - ageMs - 1_000);
+    expect(rig.all('member-forgotten')).toEqual([]);
+    rig.advance(3_000);
+    expect(rig.all('member-forgotten')).toMatchObject([{ origin: origin.id }]);
+    expect(rig.engine.statistics()).toMatchObject({ origins: 0, tombstones: 1 });
+  }
 });
 
 it('suspects an origin without samples after the lifetime of its bundle', () => {
@@ -163,8 +127,6 @@ it.each([0, Number.MAX_SAFE_INTEGER])(
     expect(states(rig)).toEqual(['alive', 'suspect']);
     rig.advance(limits.failurePeriods * 1_000 + limits.retentionMs + 2_000);
     expect(states(rig)).toEqual(['alive', 'suspect', 'failed']);
-    rig.skipFailedRetention();
-    expect(rig.all('member-forgotten')).toHaveLength(1);
   },
 );
 

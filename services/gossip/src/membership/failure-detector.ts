@@ -12,7 +12,6 @@ import type { Context } from '../state/context.js';
 import type { Origin } from '../state/origin.js';
 import type { StoredBundle } from '../state/stored-bundle.js';
 import { compareLossReport } from './lost-peers.js';
-import { Retention } from './retention.js';
 
 export interface FailureDetectorListener {
   /** These origins became suspect. Perhaps only their newest bundles are missing here. */
@@ -38,7 +37,6 @@ interface Heartbeat {
 export class FailureDetector {
   readonly #context: Context;
   readonly #listener: FailureDetectorListener;
-  readonly #retention: Retention;
   /** Until then no member becomes suspect, since this node is catching up. */
   #graceUntilMs = 0;
   /** When this node was last without any peer. */
@@ -52,7 +50,6 @@ export class FailureDetector {
   constructor(context: Context, listener: FailureDetectorListener) {
     this.#context = context;
     this.#listener = listener;
-    this.#retention = new Retention(context);
   }
 
   start(): void {
@@ -104,7 +101,7 @@ export class FailureDetector {
     if (origin.state === 'suspect') return;
     if (origin.state !== null || (isRestored && this.#failedBefore.delete(origin.id))) {
       this.#setState(origin, 'failed', origin.state);
-      origin.deadlineMs = this.#retainUntil(origin);
+      origin.deadlineMs = this.#archiveAt(origin);
       return;
     }
     // Do not mark a new origin as failed yet: its farewell or a newer record may still arrive.
@@ -286,13 +283,10 @@ export class FailureDetector {
         if (origin.state === 'suspect' && this.#restoreSilenceDeadline(origin, limits.failurePeriods)) return;
         if (this.#listener.isDismissed(origin)) return this.#listener.onExpired(origin);
         this.#setState(origin, 'failed', origin.state);
-        origin.deadlineMs = this.#retainUntil(origin);
+        origin.deadlineMs = this.#archiveAt(origin);
         return;
       case 'failed':
-        if (origin.isArchived) return this.#onRetentionEnded(origin);
-        this.#listener.onArchived(origin);
-        origin.deadlineMs = this.#retainUntil(origin);
-        return;
+        return this.#archive(origin);
       case 'left':
         return this.#onLeftDeadline(origin);
     }
@@ -325,16 +319,14 @@ export class FailureDetector {
   /** An origin that is expected back is kept as long as a failed one (PROTOCOL 8.7). */
   #onLeftDeadline(origin: Origin): void {
     const farewell = origin.bundles[0];
-    origin.deadlineMs = origin.heartbeatCreatedAtMs + limits.failedRetentionMs;
-    if (farewell === undefined || isRetirement(farewell.bundle)) return this.#listener.onExpired(origin);
-    this.#listener.onArchived(origin);
-    if (origin.deadlineMs <= this.#context.nowMs) this.#onRetentionEnded(origin);
+    if (farewell === undefined || isRetirement(farewell.bundle)) this.#listener.onExpired(origin);
+    else this.#archive(origin);
   }
 
-  /** Keeps an absent origin until it is dismissed, unless an older node would reject its bundles in every round of repair. */
-  #onRetentionEnded(origin: Origin): void {
-    if (this.#retention.isLimited()) this.#listener.onExpired(origin);
-    else origin.deadlineMs = this.#context.nowMs + limits.retentionMs;
+  /** An archived origin has no deadline. It stays until it returns or is dismissed (PROTOCOL 8.9). */
+  #archive(origin: Origin): void {
+    origin.deadlineMs = Number.POSITIVE_INFINITY;
+    this.#listener.onArchived(origin);
   }
 
   /**
@@ -367,14 +359,12 @@ export class FailureDetector {
   }
 
   /**
-   * When a failed origin is archived and, once it is, when it is forgotten. Counted from when its next bundle was due, not from the
-   * present: otherwise each new node would remember it for another `failedRetentionMs`, and tell the next new node. After a long
-   * time without peers, a live origin may fail for a moment, so it is kept for at least `minFailedPeriods`.
+   * When a failed origin is archived. The time counts from when its next bundle was due, so that all nodes agree on it. After
+   * a long time without peers, a live origin may fail for a moment, so the wait is at least `minFailedPeriods`.
    */
-  #retainUntil(origin: Origin): number {
+  #archiveAt(origin: Origin): number {
     const { nowMs, protocolPeriodMs } = this.#context;
     const aliveUntilMs = Math.min(this.#dueAt(origin, origin.bundles[0]), this.#credentialDeadline(origin));
-    if (origin.isArchived) return aliveUntilMs + limits.failedRetentionMs;
     return Math.max(aliveUntilMs + limits.retentionMs, nowMs + limits.minFailedPeriods * protocolPeriodMs);
   }
 

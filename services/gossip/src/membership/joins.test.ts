@@ -8,8 +8,6 @@ import {
   type ToyKey,
   toyKey,
 } from '../../../../test/support/core-rig.js';
-import { kinds } from '../format/bundle.js';
-import { encodeCapabilities } from '../format/capabilities.js';
 import type { Join } from '../format/message.js';
 import { limits } from '../limits.js';
 import { diallersOf, networkOf } from './diallers.js';
@@ -25,15 +23,14 @@ const memberOf = (key: ToyKey, zone: string | null = null) => ({
 });
 
 /** A node of a network of 60. It has two peers, and gets the records of all other members through the second peer. */
-function createNetwork(names: readonly string[] = ['named-diallers']) {
+function createNetwork() {
   const rig = new CoreRig({ advertise: own });
   rig.feed({ type: 'sampled', values: [1] });
   const [from = 0, to = 0] = keys
     .slice(0, 2)
     .map((key, i) => rig.connect(key, 'accepted', { address: `10.4.0.${i}:1` }));
-  const capabilities = { kind: kinds.capabilities, payload: encodeCapabilities({ kinds: [], names }) };
   for (const key of keys) {
-    const records = [credentialRecord(key), descriptorRecord(), sampleRecord(), capabilities];
+    const records = [credentialRecord(key), descriptorRecord(), sampleRecord()];
     rig.push(key === keys[0] ? from : to, [bundleOf(key, { sequence: 1, atMs: rig.nowMs, records })]);
   }
   rig.clear();
@@ -80,12 +77,6 @@ describe('in a large network, a node', () => {
     const dialler = prefixOf(allowedFor(stranger).find((key) => key !== keys[0])!);
     for (const steps of [1, 0]) rig.receive(from, { type: 'join', steps, address: stranger, dialler });
     expect(sent()).toEqual([{ type: 'join', steps: 0, address: stranger, dialler }]);
-  });
-
-  it('sends only the join that it can read to a peer of an earlier release', () => {
-    const { rig, from, stranger, sent } = createNetwork([]);
-    rig.receive(from, { type: 'join', steps: 3, address: stranger });
-    expect(sent()).toEqual([{ type: 'join', steps: 0, address: stranger }]);
   });
 
   it('dials another port of its own IP address, and ignores an address with leading zeros', () => {

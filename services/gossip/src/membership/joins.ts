@@ -4,7 +4,6 @@
  * and travels up that member's broadcast tree (PROTOCOL 6.15).
  */
 import type { Outbox } from '../dissemination/outbox.js';
-import { protocolCapabilities } from '../format/capabilities.js';
 import type { Address, Join } from '../format/message.js';
 import { limits } from '../limits.js';
 import type { Context } from '../state/context.js';
@@ -61,7 +60,7 @@ export class Joins {
 
   /** Asks a member of another zone to dial this node, if the verdict that a firewall hides it is due for a test (PROTOCOL 6.16). */
   testReachability(): void {
-    const { advertise, capabilities, config, origins, peers, zone } = this.#context;
+    const { advertise, config, origins, peers, zone } = this.#context;
     const peer = this.#waysOut.takeTestPeer();
     if (peer === undefined || advertise === null) return;
     const strangers = (this.#limitedDiallersOf(advertise) ?? origins.all()).filter(
@@ -69,7 +68,7 @@ export class Joins {
         isPresent && !isSelf && peers.findConnected(id) === undefined && (!zone.isNamed || zone.isFar(id)),
     );
     const dialler = pick(config.random, strangers)?.prefix;
-    if (!dialler || !capabilities.peerHas(peer, protocolCapabilities.namedDiallers)) return;
+    if (!dialler) return;
     // With all steps, the peer would take the join for a request to meet a neighbour.
     this.#outbox.send(peer, { type: 'join', steps: limits.maxJoinHops - 1, address: advertise, dialler });
   }
@@ -127,7 +126,7 @@ export class Joins {
    * @param dialler undefined if this node does not know the member that the join names
    */
   #route(sender: PeerConnection | null, join: Join, dialler: Origin | undefined, diallers: readonly Origin[]): void {
-    const { config, capabilities, zone } = this.#context;
+    const { config } = this.#context;
     const { address, steps } = join;
     const relays = this.#relaysFor(sender, address);
     const peerOf = (member: Origin | undefined): PeerConnection | undefined =>
@@ -136,18 +135,8 @@ export class Joins {
     const neighbours = onRoute ? [] : diallers.filter((other) => other.zone === dialler?.zone && peerOf(other));
     const substitute = pick(config.random, neighbours);
     const next = onRoute ?? peerOf(substitute) ?? pick(config.random, relays);
-    const chosen = substitute ?? dialler;
-    const prefix = chosen?.prefix ?? join.dialler;
-    if (next === undefined || !prefix) return;
-    const isEarlier = (peer: PeerConnection): boolean =>
-      !capabilities.peerHas(peer, protocolCapabilities.namedDiallers);
-    if (!isEarlier(next)) return this.#outbox.send(next, { type: 'join', steps, address, dialler: prefix });
-    if (sender === null) return this.#outbox.send(next, { type: 'join', steps: limits.joinSteps, address });
-    // A node of an earlier release cannot follow the route, but dials every address. So the join ends at any such peer.
-    const earlier = relays.filter((peer) => isEarlier(peer) && zone.isShared(peer.id, chosen?.id ?? null));
-    const last =
-      next.id === chosen?.id ? next : pick(config.random, earlier.length > 0 ? earlier : relays.filter(isEarlier));
-    this.#outbox.send(last ?? next, { type: 'join', steps: 0, address });
+    const prefix = (substitute ?? dialler)?.prefix ?? join.dialler;
+    if (next !== undefined && prefix) this.#outbox.send(next, { type: 'join', steps, address, dialler: prefix });
   }
 
   #relaysFor(sender: PeerConnection | null, address: Address): readonly PeerConnection[] {

@@ -120,7 +120,7 @@ describe('a join walk', () => {
   it('starts with the advertised address when connections are missing and no address is left', () => {
     const rig = new CoreRig({ advertise: '10.3.0.9:9740' });
     const connection = rig.connect(peers[0] as (typeof peers)[number]);
-    for (const key of peers.slice(1, 20)) rig.push(connection, [firstBundleOf(key, 1, rig.nowMs)]);
+    for (const key of peers.slice(1, 10)) rig.push(connection, [firstBundleOf(key, 1, rig.nowMs)]);
     rig.clear();
     rig.advance(4_000);
     expect(joins(rig, connection)[0]).toEqual({ type: 'join', steps: limits.joinSteps, address: '10.3.0.9:9740' });

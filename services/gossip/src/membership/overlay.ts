@@ -86,8 +86,7 @@ export class Overlay {
   onPeerUp(peer: PeerConnection): void {
     this.#firstPeerAtMs = Math.min(this.#firstPeerAtMs, this.#context.nowMs);
     this.waysOut.onPeerUp(peer);
-    this.#branches.onPeerUp(peer);
-    if (!peer.isBranchHost) this.addresses.remembered.add({ address: peer.address, nodeId: peer.id });
+    this.addresses.remembered.add({ address: peer.address, nodeId: peer.id });
     this.#resetJoinWait(peer);
   }
 
@@ -163,11 +162,11 @@ export class Overlay {
     if (isSeed && steps === 0 && dialler !== undefined && origins.findByPrefix(dialler)?.isSelf === true) {
       this.dialOnce(address);
     } else if (isSeed || this.waysOut.isBehindRouter) {
-      // A seed of an earlier release relays every join. The range is the only hint that the asker may be a neighbour.
+      // A seed names no dialler whose records it lacks, and walks the joins of peers that it takes to be inside. The range
+      // is then the only hint that the asker may be a neighbour.
       if (advertise !== null && privateRangeOf(address) === privateRangeOf(advertise)) this.#joins.relay(peer, join);
-    } else {
-      this.#branches.onPrivateJoin(peer);
-      if (isOwnJoin(join)) this.#branches.introduce(peer, address);
+    } else if (isOwnJoin(join)) {
+      this.#branches.introduce(peer, address);
     }
   }
 
@@ -390,21 +389,12 @@ export class Overlay {
     this.addresses.dial(address);
   }
 
-  /**
-   * A member is suspect or failed recently, or all peers are lost. Without a seed, a member that has shut down counts too:
-   * it may have restarted with a release that remembers no peers.
-   */
+  /** A member is suspect or failed recently, or all peers are lost. */
   #isPartitionSuspected(): boolean {
     const { peers, origins } = this.#context;
-    const lacksSeed = !this.addresses.hasRunningSeed;
     return (
       (this.#hadPeers && peers.connected().length === 0) ||
-      origins
-        .all()
-        .some(
-          ({ state, isArchived }) =>
-            state === 'suspect' || (!isArchived && (state === 'failed' || (state === 'left' && lacksSeed))),
-        )
+      origins.all().some(({ state, isArchived }) => state === 'suspect' || (state === 'failed' && !isArchived))
     );
   }
 }

@@ -34,7 +34,7 @@ export class RememberedPeers {
     this.#peers = this.#peers.filter(({ nodeId }) => nodeId !== id);
   }
 
-  /** Drops the addresses that belong to no known member. An earlier release or a long absence can leave such addresses. */
+  /** Drops the addresses that belong to no known member. A long absence or a stored address without a node leaves them. */
   removeUnknown(): void {
     const { origins, peers } = this.#context;
     this.#peers = this.#peers.filter(

@@ -1,7 +1,7 @@
 /**
  * Carries questions to the members, and their answers back (PROTOCOL 7.7 to 7.11).
  *
- * A question floods the links between nodes that have announced `asks`, and so finds its way around earlier releases. Each
+ * A question floods the links between nodes that have announced `asks`, and so finds its way around the others. Each
  * node remembers the peer that delivered the question first, and sends every answer to that peer. No node learns an address,
  * opens a connection or stores an answer. Each relay verifies both signatures, so a member can spend only its own quota.
  */
@@ -141,7 +141,6 @@ export class QuestionRelay {
     const asked = new Set(question.asked.map((prefix) => toHex(prefix)));
     const route = { back, asked, answered: new Set<NodeId>(), untilMs: nowMs + limits.questionLifetimeMs };
     this.#routes.set(keyOf(idOf(question)), route);
-    // A peer of 0.1.0-beta would ban this node for a message of an unknown type.
     const capable = peers.connected().filter((peer) => capabilities.peerHas(peer, protocolCapabilities.asks));
     const askedPeers = capable.filter(({ id }) => asked.has((id ?? '').slice(0, prefixDigits)));
     const isSelfAsked = asked.has(config.self.slice(0, prefixDigits));

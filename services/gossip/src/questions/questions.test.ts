@@ -58,7 +58,7 @@ function relayRig() {
   return { rig, toLeft, toRight, counts };
 }
 
-it('a relay passes a question on once, never to an earlier release, and sends each answer back once', () => {
+it('a relay passes a question on once, never to a peer without asks, and sends each answer back once', () => {
   const { rig, toLeft, toRight, counts } = relayRig();
   for (const from of [toLeft, toRight, toLeft]) rig.receive(from, questionOf(far, 1));
   expect(counts('question')).toEqual([0, 1, 0]);

@@ -53,7 +53,7 @@ export class AnnouncedCapabilities {
     this.#peers = peers;
   }
 
-  /** The record of an earlier life does not count: the peer may have restarted with an older release. */
+  /** The record of an earlier life does not count: the peer may have restarted with other capabilities. */
   peerHas({ id, hello }: PeerConnection, capability: Capability): boolean {
     const origin = id === null ? undefined : this.#origins.get(id);
     if (origin === undefined || hello === null || origin.incarnation < hello.incarnation) return false;

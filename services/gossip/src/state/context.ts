@@ -110,7 +110,7 @@ export class Context {
     return this.presentCount <= limits.maxIdleMembers;
   }
 
-  /** Whether this node becomes idle once nothing happens, unless an older node is a member. */
+  /** Whether this node becomes idle once nothing happens. */
   get mayBecomeIdle(): boolean {
     return this.config.isIdleEnabled === true && this.isSmallEnoughForIdle;
   }
@@ -120,7 +120,7 @@ export class Context {
     return this.presentCount <= limits.maxRestingMembers;
   }
 
-  /** Whether this node becomes idle or rests once nothing happens, unless an older node is a member. */
+  /** Whether this node becomes idle or rests once nothing happens, unless a member needs every sample. */
   get maySaveWork(): boolean {
     return this.config.isIdleEnabled === true && this.isSmallEnoughForRest;
   }

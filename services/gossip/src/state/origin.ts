@@ -203,7 +203,7 @@ export class Origin {
 }
 
 /** The finaliser of MurmurHash3 over (kind, sequence). */
-function hashRecord(kind: number, sequence: number): number {
+export function hashRecord(kind: number, sequence: number): number {
   let h =
     (Math.imul(kind + 1, 0x9e3779b1) ^ (sequence >>> 0) ^ Math.imul(Math.floor(sequence / 2 ** 32), 0x85ebca6b)) >>> 0;
   h = Math.imul(h ^ (h >>> 16), 0x85ebca6b);

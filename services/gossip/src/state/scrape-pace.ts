@@ -1,7 +1,7 @@
 /**
  * Lets the network publish no faster than Prometheus scrapes (PROTOCOL 8.21). A scraped node withdraws the capabilities
- * `sparse` and `rests`, so that nodes of earlier releases publish every sample. It announces its pace instead, such as
- * `scraped-30`, and the nodes that know these names publish one sample in that many seconds.
+ * `sparse` and `rests`, so that the other nodes publish every sample. If it announces a pace instead, such as
+ * `scraped-30`, they publish one sample in that many seconds.
  */
 import { limits } from '../limits.js';
 import type { AnnouncedCapabilities } from './capabilities.js';

@@ -38,7 +38,7 @@ export interface Discovery {
   /** Uses the signed seeds, and the seeds of the settings that are not retired (PROTOCOL 6.12). */
   setSeeds(list: SeedList): void;
   hasSeeds(): boolean;
-  /** Resolves to the addresses of the recent peers that releases up to 0.4.0 have stored beside the seeds. */
+  /** Resolves to the recent peers in a seed-addresses.json of a release up to 0.4.0. */
   peersOfEarlierRelease(): Promise<readonly Address[]>;
 }
 
@@ -48,7 +48,7 @@ export const seedAddressesFile = {
   content: 'addresses of the seeds',
 } as const;
 
-/** The entry of the memory in which earlier releases keep their recent peers, without ports. No host name contains a space. */
+/** The entry of an old seed-addresses.json that holds the recent peers, without ports. No host name contains a space. */
 const recentPeers = 'recent peers';
 
 /** Timeout of a look-up by the operating system, milliseconds. */

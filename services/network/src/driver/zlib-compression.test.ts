@@ -46,7 +46,7 @@ it('sends a long list compressed, and still on a stream', () => {
 });
 
 it.each([
-  ['a list to a peer of an earlier release', list, []],
+  ['a list to a peer without deflate', list, []],
   ['a short record', list.subarray(0, 500), ['deflate']],
   ['a record that the peer would refuse to expand', new Uint8Array(12_000), ['deflate']],
 ])('does not compress %s', (_, payload, names) => {

@@ -19,7 +19,7 @@ import {
 
 /** The decision covers the bundles of the member up to this number. */
 export interface Departure extends BundleReference {
-  /** When the decision was published, Unix time. Releases up to 0.8.0 do not write it. */
+  /** When the decision was published, Unix time. A nodes.json of a release up to 0.8.0 lacks it. */
   readonly atMs?: number;
   /** Absent if the member has retired itself. */
   readonly isDismissed?: true;

@@ -24,6 +24,8 @@ let inputs: Input[];
 let known: Map<NodeId, StoredBundle[]>;
 let obsolete: NodeId[];
 
+const longHistoryKinds = [66, 67];
+
 beforeEach(() => {
   vi.useFakeTimers({ now: Date.UTC(2026, 5, 1) });
   [file, written] = [null, 0];
@@ -35,7 +37,7 @@ async function start(): Promise<NetworkMemory> {
   const startedAtMs = Date.now();
   const clock = { now: () => ({ wallMs: Date.now(), monotonicMs: Date.now() - startedAtMs }) };
   const memory = new NetworkMemory({
-    longHistoryKinds: [kinds.month, kinds.year],
+    longHistoryKinds,
     file: {
       read: (parse) => Promise.resolve(file === null ? null : parse(file)),
       write: (text) => {
@@ -196,7 +198,7 @@ it.each([
 });
 
 it('remembers 200 machines although their months and years do not all fit in the file', async () => {
-  const longBundles = [kinds.month, kinds.year].map((kind, index) =>
+  const longBundles = longHistoryKinds.map((kind, index) =>
     bundleOf(failed, { sequence: 2 + index, records: [{ kind, payload: new Uint8Array(13_000) }] }),
   );
   learn(0, [sampleOf(failed, 4), ...longBundles, firstBundleOf(failed)]);

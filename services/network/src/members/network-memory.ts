@@ -57,15 +57,15 @@ interface SavedDismissal extends BundleReference {
   readonly atMs: number;
 }
 
-/** The content of the file. */
+/** The content of nodes.json. The file of an earlier release may lack the optional fields. */
 export interface SavedMemory {
   readonly bundles: readonly SavedBundle[];
   readonly dismissals: readonly SavedDismissal[];
-  /** The nodes that have retired or were dismissed, the oldest first. Earlier releases do not write them. */
+  /** The nodes that have retired or were dismissed, the oldest first. */
   readonly departures?: readonly Departure[] | undefined;
-  /** The origins of `bundles` that had failed. Earlier releases do not write it. */
+  /** The origins of `bundles` that had failed. */
   readonly failed?: readonly NodeId[] | undefined;
-  /** When the file was written, Unix time. Earlier releases do not write it. */
+  /** When the file was written, Unix time. */
   readonly savedAtMs?: number | undefined;
 }
 
@@ -134,8 +134,7 @@ export class NetworkMemory {
     this.#failedBefore = new Set(failed ?? this.#unrestored.keys());
     this.#dismissals = [...dismissals, ...this.#dismissals];
     if (this.#dismissals.length > 0) this.#publishDismissals();
-    // The file of an earlier release does not say which nodes had failed. Nodes that do not appear in time count as
-    // failed.
+    // An old nodes.json does not say which nodes had failed. Nodes that do not appear in time count as failed.
     if (failed !== undefined) this.#restoreCredentials(maxRestoredAtStart);
     this.#tasks.after(restoreIntervals * sampleIntervalMs, () => {
       this.#restoreCredentials(this.#unrestored.size);

@@ -4,7 +4,7 @@ import { transportLimits } from './transport-limits.js';
 
 it.each([
   ['on the next tick after a sample', 15_400, false, 2_100],
-  ['a whole interval after it has answered the PING of an older release', 17_000, false, 2_500],
+  ['a whole interval after a packet between the ticks', 17_000, false, 2_500],
   ['on the next tick after a PING between the ticks', 17_000, true, 500],
 ])('the dialler sends its PING %s', (_, wallMs, isAfterPing, expectedMs) => {
   expect(untilDiallerPingMs(wallMs, isAfterPing)).toBe(expectedMs);

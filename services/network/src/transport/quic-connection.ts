@@ -334,7 +334,7 @@ export class QuicConnection extends BaseConnection<QuicConnectionOptions> {
 
 /**
  * Returns the time from a sent packet until the dialler's next PING, which is normally on the next tick. Between the ticks,
- * the dialler may have answered the PING of an older release, whose interval is 2 s. A PING on the tick would then be redundant.
+ * the dialler may have sent data or an acknowledgement. A PING on the tick would then be redundant.
  */
 export function untilDiallerPingMs(wallMs: number, isAfterPing: boolean): number {
   const tickMs = untilTickMs(wallMs, limits.tickMs);

@@ -88,7 +88,7 @@ export const transportLimits = {
   minDestinationIdBytes: 8,
   /**
    * Every packet carries this id, and most packets of an idle node carry little else. Each end chooses the length of its own
-   * ids: releases up to 0.7.0 use 20 bytes. The id of a Retry must have at least `minDestinationIdBytes`.
+   * ids. The id of a Retry must have at least `minDestinationIdBytes`.
    */
   connectionIdBytes: 8,
   /** Flow control windows. */

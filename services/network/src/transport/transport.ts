@@ -81,7 +81,7 @@ export interface Transport {
   recheckTrust(): void;
   /** Null when the connection is not open. Packets are 0 where the transport cannot count them. */
   statistics(connection: ConnectionId): ConnectionStatistics | null;
-  /** Asks the peer for an echo. It must have announced the kind `links`: older nodes ban the sender. Does nothing over TCP. */
+  /** Asks the peer for an echo (PROTOCOL 2.7). Does nothing over TCP. */
   requestEcho(connection: ConnectionId): void;
   /** What was measured since the previous call. Null when the connection is not open. */
   readLink(connection: ConnectionId): LinkReading | null;

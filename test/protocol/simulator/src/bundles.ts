@@ -6,6 +6,7 @@ import {
   encodeBundle,
   encodeDescriptor,
   encodeSample,
+  type KindRole,
   kinds,
   signingInputOfUnsignedBundle,
 } from '@starling/gossip';
@@ -66,3 +67,12 @@ export function gauges(count: number): Descriptor['metrics'] {
     exponent: -3,
   }));
 }
+
+/** The kinds of a made-up application, one for each role that the publisher treats specially. */
+export const roleKinds = { faults: 6, steady: 9, archive: 64 } as const;
+
+export const kindRoles: ReadonlyMap<number, KindRole> = new Map([
+  [roleKinds.faults, 'faults'],
+  [roleKinds.steady, 'steady'],
+  [roleKinds.archive, 'archive'],
+]);

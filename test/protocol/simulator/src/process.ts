@@ -1,5 +1,6 @@
 /** The process of a simulated node: the unchanged core, and the verdicts on credentials that its shell would give. */
 import { createEngine, type Engine, type EngineConfig, type Input, seededRandom } from '@starling/gossip';
+import { kindRoles } from './bundles.js';
 import { gauges } from './bundles.js';
 import type { SimulatedNode } from './simulated-node.js';
 import { clusterTag, toyCredential, toyCredentialFacts } from './toy-crypto.js';
@@ -45,7 +46,8 @@ export function createSimulatedEngine(
       metrics: gauges(options.metrics),
       slowMetrics: [],
     },
-    capabilities: isOther ? [] : node.capabilities,
+    capabilities: node.capabilities,
+    kindRoles,
     advertise: node.address,
     sampleIntervalMs: options.sampleIntervalMs,
     isIdleEnabled: options.isIdleEnabled ?? false,

@@ -71,9 +71,7 @@ function collect(run: Run, layout: Layout): void {
       const address = ownAddresses[asks % portCount] as Address;
       // Of five joins, four name the members in turn, and one is a random walk of any length.
       const named = members[(asks - Math.floor(asks / 5)) % members.length] as SimulatedNode;
-      // A node of an earlier release would ban the sender of a join that names a member.
-      const isWalk = asks % 5 === 0 || (world.options.otherCore?.share ?? 0) > 0;
-      const join = isWalk ? buildJoin(address, asks % 4) : buildJoin(address, 255, named.key.publicKey);
+      const join = asks % 5 === 0 ? buildJoin(address, asks % 4) : buildJoin(address, 255, named.key.publicKey);
       // With every seventh message, the collector poses as a host in the range of the branches.
       const posesAsNeighbour = layout === 'routers' && asks % 7 === 0;
       world.emit(collector, link, 'stream', posesAsNeighbour ? buildBranch(`192.168.1.254:${asks % 65_536}`) : join);

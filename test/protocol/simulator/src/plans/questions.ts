@@ -1,4 +1,4 @@
-/** A reader asks all members for a chart, among relays of an earlier release, and then beside a greedy member (PROTOCOL 7.7). */
+/** A reader asks all members for a chart, among relays without `asks`, and then beside a greedy member (PROTOCOL 7.7). */
 import {
   encodeMessage,
   type EngineEvent,
@@ -36,7 +36,7 @@ class Applications implements Watcher {
   #tickets = 0;
   sentBytes = 0;
   /** The nodes that must never get a question or an answer. */
-  earlier: ReadonlySet<NodeId> = new Set();
+  unable: ReadonlySet<NodeId> = new Set();
   /** The number of questions that each node has taken from the greedy member. */
   readonly greedyQuestions = new Map<SimulatedNode, number>();
   alertArrivalsMs: number[] = [];
@@ -82,13 +82,13 @@ class Applications implements Watcher {
       return;
     }
     this.sentBytes += bytes.length;
-    if (this.earlier.has(ends[ends[0] === node ? 1 : 0].key.id))
-      this.#run.invariants.fail(`node ${node.index} sent a question or an answer to an earlier release`);
+    if (this.unable.has(ends[ends[0] === node ? 1 : 0].key.id))
+      this.#run.invariants.fail(`node ${node.index} sent a question or an answer to a node without asks`);
   };
 }
 
 /** Sends signed questions for the largest answers past the member's own engine, and so past its own quota. */
-function beGreedy({ world }: Run, member: SimulatedNode, earlier: ReadonlySet<NodeId>): void {
+function beGreedy({ world }: Run, member: SimulatedNode, unable: ReadonlySet<NodeId>): void {
   for (let number = 1; number <= greedyQuestionsPerSecond * greedySeconds; number++)
     world.schedule(world.nowMs + (1_000 * number) / greedyQuestionsPerSecond, () => {
       const id = { asker: member.key.publicKey, incarnation: member.disk.incarnation, number };
@@ -99,14 +99,14 @@ function beGreedy({ world }: Run, member: SimulatedNode, earlier: ReadonlySet<No
         signature: world.sign(member, signingInputOfExchange(clusterTag, question)),
       });
       for (const link of member.links.values())
-        if (!link.ends.some(({ key }) => earlier.has(key.id))) world.emit(member, link, 'stream', bytes);
+        if (!link.ends.some(({ key }) => unable.has(key.id))) world.emit(member, link, 'stream', bytes);
     });
 }
 
 export const questions: Plan = {
   name: 'questions',
   about:
-    'a reader asks all nodes, with 5 % loss and a fifth of earlier releases; then one member asks 100 times a second',
+    'a reader asks all nodes, with 5 % loss and a fifth of nodes without asks; then one member asks 100 times a second',
   nodes: 200,
   seconds: 40,
   nightly: { nodes: 200, seeds: 2 },
@@ -117,8 +117,7 @@ export const questions: Plan = {
     const applications = new Applications(run);
     world.watch(applications);
     const nodes = run.populate(run.options.nodes, 2);
-    for (const node of nodes)
-      node.capabilities = node.index % 5 === 4 && !run.options.otherCore ? [] : [protocolCapabilities.asks];
+    for (const node of nodes) node.capabilities = node.index % 5 === 4 ? [] : [protocolCapabilities.asks];
     run.advance(Math.max(15, run.options.seconds - 16));
     run.waitForAgreement(10);
     world.transport.faults = { minLatencyMs: 5, tailLatencyMs: 5, loss: 0.05, duplication: 0.01, reordering: 0.02 };
@@ -126,12 +125,12 @@ export const questions: Plan = {
     run.measure();
     if (applications.sentBytes > 0) invariants.fail('questions or answers were sent while nobody asked');
 
-    const earlier = new Set(nodes.find(({ index }) => index === 1)?.engine?.nodesWithout(protocolCapabilities.asks));
-    applications.earlier = earlier;
-    const able = nodes.filter(({ key }) => !earlier.has(key.id));
+    const unable = new Set(nodes.find(({ index }) => index === 1)?.engine?.nodesWithout(protocolCapabilities.asks));
+    applications.unable = unable;
+    const able = nodes.filter(({ key }) => !unable.has(key.id));
     const [reader, greedy, alerting] = run.some(able, 3) as [SimulatedNode, SimulatedNode, SimulatedNode];
     const asked = able.flatMap((node) => (node === reader ? [] : node.key.id)).slice(0, limits.maxAskedNodes);
-    figures['nodes of an earlier release'] = earlier.size;
+    figures['nodes without asks'] = unable.size;
 
     /** A chart by service may need a second round, in which the reader asks for the chosen lines. */
     const requestChart = (name: string): void => {
@@ -169,7 +168,7 @@ export const questions: Plan = {
     requestChart(chartNames[0]);
     run.advance(4);
     figures['false suspicions before the greedy member'] = run.detectorStatistics.falseSuspicions;
-    beGreedy(run, greedy, earlier);
+    beGreedy(run, greedy, unable);
     run.advance(1);
     world.schedule(world.nowMs + 1_000, () => requestChart(chartNames[1]));
     const greedyMs = alertDelayMs(2);
