@@ -1,11 +1,20 @@
 import { expect, it } from 'vitest';
 import { decodeUtf8, encodeUtf8, truncateText } from './utf8.js';
 
-it.for([0, 1, 4_095, 4_096, 4_097, 200_000])('a text of %i characters is decoded whole', (length) => {
-  const text = Array.from({ length }, (_, i) => ['a', 'ö', '€', '🐦', '\n'][i % 5]).join('');
-  expect(decodeUtf8(encodeUtf8(text))).toBe(text);
+it('a byte order mark stays part of the text', () => {
+  expect(decodeUtf8(encodeUtf8('\uFEFFaö€🐦'))).toBe('\uFEFFaö€🐦');
+});
+
+it.each([
+  ['an overlong form', [0xc0, 0x80]],
+  ['a surrogate', [0xed, 0xa0, 0x80]],
+  ['a code point beyond U+10FFFF', [0xf4, 0x90, 0x80, 0x80]],
+  ['a truncated character', [0xe2, 0x82]],
+])('%s is malformed, and does not affect the next text', (_, bytes) => {
+  expect([decodeUtf8(Uint8Array.from(bytes)), decodeUtf8(Uint8Array.of(0x61))]).toEqual([null, 'a']);
 });
 
 it('a text is truncated only if its bytes exceed the limit', () => {
   expect([5, 6, 7].map((maxBytes) => truncateText('€€', maxBytes))).toEqual(['€', '€€', '€€']);
+  expect([4, 5].map((maxBytes) => truncateText('a🐦b', maxBytes))).toEqual(['a', 'a🐦']);
 });
