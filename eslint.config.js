@@ -10,7 +10,6 @@ import tseslint from 'typescript-eslint';
 import vueParser from 'vue-eslint-parser';
 
 const coreGlobals = [
-  'Date',
   'performance',
   'process',
   'Buffer',
@@ -110,6 +109,10 @@ export default tseslint.config(
           selector:
             'FunctionDeclaration[async=true], FunctionExpression[async=true], ArrowFunctionExpression[async=true], AwaitExpression',
           message: 'Nothing in the core is asynchronous.',
+        },
+        {
+          selector: 'Identifier[name="Date"]:not(MemberExpression[computed=false][property.name="UTC"] > .object)',
+          message: 'The core has no clock. Only Date.UTC is allowed, which is pure.',
         },
       ],
     },

@@ -73,6 +73,9 @@ const tags = {
 const version3 = 'a003020102';
 /** A bit in the first byte of the key usages. */
 const keyCertSign = 0x04;
+/** The Gregorian calendar repeats after this time. */
+const cycleYears = 400;
+const cycleMs = 146_097 * 86_400_000;
 
 interface Extension {
   readonly isCritical: boolean;
@@ -197,31 +200,8 @@ function timeMsOf({ tag, content }: DerElement): number | null {
     number,
     number,
   ];
-  const days = daysBefore(year, month) + day - 1;
-  if (
-    month < 1 ||
-    month > 12 ||
-    day < 1 ||
-    days >= daysBefore(year, month + 1) ||
-    hour > 23 ||
-    minute > 59 ||
-    second > 59
-  )
-    return null;
-  return (((days * 24 + hour) * 60 + minute) * 60 + second) * 1_000;
-}
-
-/** Days from 1970 to the first of a month; month 13 is the next January. */
-function daysBefore(year: number, month: number): number {
-  // Years that begin in March end with the leap day, and every five months of them have 153 days.
-  const years = month <= 2 ? year - 1 : year;
-  const months = (month + 9) % 12;
-  return (
-    365 * years +
-    Math.floor(years / 4) -
-    Math.floor(years / 100) +
-    Math.floor(years / 400) +
-    Math.floor((153 * months + 2) / 5) -
-    719_468
-  );
+  // `Date.UTC` takes the years up to 99 for 1900 to 1999, so this computes the same date in the next cycle of the calendar.
+  const timeMs = Date.UTC(year + cycleYears, month - 1, day, hour, minute, second);
+  const isDate = month >= 1 && month <= 12 && day >= 1 && timeMs < Date.UTC(year + cycleYears, month);
+  return isDate && hour <= 23 && minute <= 59 && second <= 59 ? timeMs - cycleMs : null;
 }
