@@ -27,6 +27,7 @@ export * from './descriptor.js';
 export * from './entries.js';
 export * from './exchange.js';
 export * from './farewell.js';
+export * from './ipv6.js';
 export * from './member-mode.js';
 export type * from './message.js';
 export * from './node-lists.js';

@@ -3,6 +3,7 @@
  * dials, so a member that kept asking could otherwise learn every address. The choice is a rendezvous hash of node ids and the
  * asker's address, so all nodes agree on it without messages, and the same machine always meets the same members.
  */
+import { ipv6NetworkOf } from '../format/ipv6.js';
 import type { Address } from '../format/message.js';
 import { limits } from '../limits.js';
 import type { Origin } from '../state/origin.js';
@@ -21,16 +22,8 @@ export function diallerCount(target: number): number {
 export function networkOf(address: Address): string {
   const host = address.slice(0, address.lastIndexOf(':'));
   if (!host.startsWith('[')) return host;
-  // A dotted IPv4 address at the end stands for two groups.
-  const [head = [], tail = []] = host
-    .slice(1, -1)
-    .replace(/\d+\.[\d.]*$/, '0:0')
-    .split('::')
-    .map((part) => (part === '' ? [] : part.split(':')));
-  const zeros = Array<string>(Math.max(0, 8 - head.length - tail.length)).fill('0');
-  return [...head, ...zeros, ...tail]
-    .slice(0, 4)
-    .map((group) => Number.parseInt(group, 16).toString(16))
+  return ipv6NetworkOf(host.slice(1, -1))
+    .map((group) => group.toString(16))
     .join(':');
 }
 

@@ -1,5 +1,6 @@
 /** Which addresses count as one source when something is limited per source. */
 import { isIP } from 'node:net';
+import { ipv6NetworkOf } from '@starling/gossip/format';
 import { canonicalIp } from '../host-port.js';
 
 /** An IPv4 address, or the /64 of an IPv6 address: a host can use any address of its /64 (RFC 4291, 2.5.4). */
@@ -12,9 +13,7 @@ export function ipPrefixesOf(text: string): readonly string[] {
   const host = canonicalIp(text);
   if (isIP(host) !== 6 || host.includes('.')) return [host];
   const [address = ''] = host.split('%');
-  const [head = [], tail = []] = address.split('::').map((part) => (part === '' ? [] : part.split(':')));
-  const groups = [...head, ...Array<string>(8 - head.length - tail.length).fill('0'), ...tail];
-  const [a = 0, b = 0, c = 0, d = 0] = groups.map((group) => Number.parseInt(group, 16));
+  const [a = 0, b = 0, c = 0, d = 0] = ipv6NetworkOf(address);
   const network = (fourth: number, bits: number) =>
     `${[a, b, c, fourth].map((group) => group.toString(16)).join(':')}::/${bits}`;
   return [network(0, 48), network(d & 0xff00, 56), network(d, 64)];
