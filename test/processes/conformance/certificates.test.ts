@@ -1,9 +1,11 @@
 /** Certificates and roots that change while connections are open. */
 import { X509Certificate } from 'node:crypto';
+import { describeRefusal } from '@starling/features';
 import { describe, expect, it } from 'vitest';
 import { createTestAuthority, type TestAuthority } from '../../support/authority.js';
 import { TrustedRoots } from '../../../services/runtime/src/certificates/trusted-roots.js';
 import { eventually } from '../../support/eventually.js';
+import { issueAuthority, issueLeaf, isVerified } from '../../support/openssl.js';
 import { connect, credentialsOf, leafUri, type Protocol } from '../../support/transport-endpoint.js';
 import { openTestEndpoint, protocols, requireQuic, sharedTestAuthority } from './endpoints.js';
 
@@ -78,6 +80,32 @@ describe.each(protocols)('over %s, a new certificate authority', (protocol) => {
     a.transport.dial(b.transport.address);
     await eventually('refused', () => a.listener.failed.length + a.listener.closed.length === 1);
     expect(b.listener.opened).toHaveLength(0);
+  });
+});
+
+describe.each(protocols)('over %s, a cross-signature by a root that the peer does not trust', (protocol) => {
+  requireQuic(protocol);
+  it('is named at both ends as the certificate to remove, and the ends meet without it', async () => {
+    const [oldRoot, newRoot] = [issueAuthority('Old root'), issueAuthority('New root')];
+    const cross = issueAuthority(newRoot.name, { key: newRoot.key, issuer: oldRoot });
+    const issuer = issueAuthority('Issuing', { issuer: newRoot });
+    const open = (crossPem: string, ...roots: string[]) => {
+      const { cert, key } = issueLeaf(leafUri(), { issuer });
+      const chainPem = cert + issuer.cert + crossPem;
+      expect(isVerified(chainPem, newRoot.cert)).toBe(true);
+      const trusted = new TrustedRoots(roots.map((root) => new X509Certificate(root)));
+      const endOfTrust = (chain: readonly Uint8Array[]) => trusted.trustedUntilMs(chain);
+      return openTestEndpoint({ chainPem, keyPem: key, rootsPem: trusted.pem }, { protocol, endOfTrust });
+    };
+    const [one, two] = [await open(cross.cert, oldRoot.cert, newRoot.cert), await open('', newRoot.cert)];
+    const refusalAt = async ({ transport, listener }: typeof one, other: typeof one) => {
+      const before = listener.closed.length;
+      transport.dial(other.transport.address);
+      return describeRefusal((await eventually('refused', () => listener.failed[0] ?? listener.closed[before])).reason);
+    };
+    expect(await refusalAt(one, two)).toContain('Remove the cross-signature from its tls.crt');
+    expect(await refusalAt(two, one)).toContain('Remove the cross-signature from their tls.crt');
+    await connect(await open('', oldRoot.cert, newRoot.cert), two);
   });
 });
 

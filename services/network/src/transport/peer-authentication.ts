@@ -1,5 +1,5 @@
 /** Decides whether a peer whose TLS handshake is complete may stay, and for how long. Both transports ask here. */
-import type { PeerCertificate, Result } from '@starling/gossip';
+import { limits, type PeerCertificate, type Result } from '@starling/gossip';
 import { type Rejection, type TransportOptions, transportCloseCodes } from './transport.js';
 import { transportLimits } from './transport-limits.js';
 import { type OwnLeaf, type PeerRejectionReason, verifyPeerCertificate } from './verify-peer-certificate.js';
@@ -32,7 +32,7 @@ type TrustOptions = Pick<TransportOptions, 'cluster' | 'trustedUntilMs' | 'isRev
 
 export function authenticatePeer(
   { chain, isResumed, ownLeaf }: FinishedHandshake,
-  { cluster, trustedUntilMs, isRevoked }: TrustOptions,
+  options: TrustOptions,
 ): Result<AuthenticatedPeer, PeerRefusal> {
   const { refused, untrusted } = transportCloseCodes;
   const refuse = (name: PeerRefusal['name'], code: number, text: string) =>
@@ -40,21 +40,25 @@ export function authenticatePeer(
       ok: false,
       reason: { name, code, text, rejection: name === 'ourselves' ? 'own-certificate' : 'other' },
     }) as const;
-  const peer = verifyPeerCertificate(chain, cluster, ownLeaf);
+  const peer = verifyPeerCertificate(chain, options.cluster, ownLeaf);
   if (!peer.ok) return refuse(peer.reason, refused, `certificate refused: ${peer.reason}`);
   if (isResumed) return refuse('resumed', refused, 'resumption is refused');
-  const untilMs = trustEndMs(chain, trustedUntilMs);
-  if (untilMs === null)
-    return refuse(
-      'untrusted-chain',
-      untrusted,
-      isRevoked?.(chain[0]) === true ? 'revoked' : 'its certificate is not trusted here',
-    );
+  const untilMs = trustEndMs(chain, options.trustedUntilMs);
+  if (untilMs === null) return refuse('untrusted-chain', untrusted, describeDistrust(chain, options));
   const maxAgeMs = transportLimits.maxAgeMs * (0.9 + Math.random() * 0.2);
   return {
     ok: true,
     value: { certificate: peer.value, expiresAtMs: Math.min(performance.now() + maxAgeMs, untilMs) },
   };
+}
+
+/** A chain whose beginning is trusted continues with a cross-signature. TLS ignores that rest, but PROTOCOL 3.6 does not. */
+function describeDistrust(chain: readonly Uint8Array[], { trustedUntilMs, isRevoked }: TrustOptions): string {
+  if (isRevoked?.(chain[0]) === true) return 'revoked';
+  const isCrossSigned = chain
+    .slice(1, limits.maxCertificates)
+    .some((_, i) => trustedUntilMs(chain.slice(0, i + 1)) !== null);
+  return `its certificate is not trusted here${isCrossSigned ? ': unknown cross-signature' : ''}`;
 }
 
 /**

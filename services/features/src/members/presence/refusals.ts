@@ -21,6 +21,14 @@ const refusals: readonly (readonly [RegExp, string])[] = [
   ],
   [/^(closed by the other side: )?wrong cluster/, 'its seeds belong to a network with another name'],
   [
+    /^closed by the other side: its certificate is not trusted here: unknown cross-signature/,
+    'its peers reject its certificate, because they trust only the new root. Remove the cross-signature from its tls.crt: the certificate that has the name of the new root, and the old root as its issuer',
+  ],
+  [
+    /^its certificate is not trusted here: unknown cross-signature/,
+    'it rejects the certificates of its peers, because it trusts only the new root. Remove the cross-signature from their tls.crt: the certificate that has the name of the new root, and the old root as its issuer',
+  ],
+  [
     /^closed by the other side: (credential |TLS alert |ERR_SSL_|its certificate is not trusted)/,
     'its peers reject its certificate. Compare the root certificates and the clocks',
   ],
