@@ -21,6 +21,15 @@ const signatureAlgorithms = [
   ...['300d06092a864886f70d01010b0500', '300d06092a864886f70d01010c0500', '300d06092a864886f70d01010d0500'],
   '300506032b6570',
 ];
+/** The object identifier of RSA-PSS, which precedes parameters of any length. */
+const rsaPss = '06092a864886f70d01010a';
+/** The extensions that authorities often mark as critical, by the names that OpenSSL gives them. */
+const extensionNames: Readonly<Record<string, string>> = {
+  '551d20': 'certificatePolicies',
+  '551d21': 'policyMappings',
+  '551d24': 'policyConstraints',
+  '551d36': 'inhibitAnyPolicy',
+};
 
 /** The first error, in words, of a chain (leaf first, without the root) that leads to this root, if one is given; null when it is valid. */
 export function chainError(chain: readonly DecodedCertificate[], root?: DecodedCertificate): string | null {
@@ -36,7 +45,9 @@ export function chainError(chain: readonly DecodedCertificate[], root?: DecodedC
     const error =
       issued === undefined ? null : (linkError(issued, certificate) ?? authorityError(certificate, path.slice(0, i)));
     if (error !== null) return error;
-    if (certificate.hasUnknownCriticalExtension) return 'a certificate has an unsupported critical extension';
+    const extension = certificate.unknownCriticalExtension;
+    if (extension !== null)
+      return `a certificate has the unsupported critical extension ${extensionNames[extension] ?? `with the identifier 0x${extension}`}`;
   }
   return null;
 }
@@ -82,6 +93,8 @@ function linkError(certificate: DecodedCertificate, issuer: DecodedCertificate):
   if (!equalBytes(certificate.issuer, issuer.subject))
     return 'a certificate was not issued by the next one in the chain';
   if (!namesIssuer(certificate, issuer)) return 'a certificate names another key of its issuer';
+  if (certificate.signatureAlgorithm.includes(rsaPss))
+    return 'a certificate is signed with RSA-PSS, which is not supported';
   const isKnown =
     signatureAlgorithms.includes(certificate.signatureAlgorithm) && keyAlgorithms.includes(issuer.keyAlgorithm);
   if (!isKnown) return 'a certificate is signed by an algorithm that is not allowed';

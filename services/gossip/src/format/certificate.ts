@@ -32,8 +32,8 @@ export interface DecodedCertificate {
   /** How many authorities may be between it and a leaf, without self-issued ones (RFC 5280, 4.2.1.9). */
   readonly maxPathLength: number;
   readonly hasNameConstraints: boolean;
-  /** Has a critical extension that this decoder does not read (RFC 5280, 4.2). */
-  readonly hasUnknownCriticalExtension: boolean;
+  /** The first critical extension that this decoder does not read (RFC 5280, 4.2): its identifier, hexadecimal. */
+  readonly unknownCriticalExtension: string | null;
   /** Null without extended key usages. */
   readonly hasServerAndClientAuth: boolean | null;
   /** Among the subject alternative names, in order. */
@@ -130,11 +130,17 @@ export function decodeCertificate(der: Uint8Array): DecodedCertificate | null {
     publicKey: publicKey?.content.subarray(1) ?? new Uint8Array(0),
     ...readExtensionValues(reader, extensions),
     hasNameConstraints: extensions.has(extensionIds.nameConstraints),
-    hasUnknownCriticalExtension: [...extensions].some(
-      ([id, { isCritical }]) => isCritical && !knownCritical.includes(id),
-    ),
+    unknownCriticalExtension:
+      [...extensions].find(([id, { isCritical }]) => isCritical && !knownCritical.includes(id))?.[0] ?? null,
   };
   return reader.failed ? null : certificate;
+}
+
+/** Returns true for a certificate of X.509 version 1, whose signed part has no version and begins with the serial number. */
+export function isVersion1Certificate(der: Uint8Array): boolean {
+  const reader = new DerReader();
+  const [signed] = reader.elementsOf(reader.onlyElementOf(der)?.content);
+  return reader.elementsOf(signed?.content)[0]?.tag === tags.integer;
 }
 
 /** By object identifier, hexadecimal. */

@@ -21,7 +21,7 @@ export * from './capabilities.js';
 export * from './certificate.js';
 export { decodeMessage, encodeMessage } from './codec.js';
 export * from './credential.js';
-export { continuesTrustedPath, isSelfSigned, namesIssuer } from './certificate-chain.js';
+export { chainErrorUnderRoots, continuesTrustedPath, isSelfSigned, namesIssuer } from './certificate-chain.js';
 export * from './credential-check.js';
 export * from './descriptor.js';
 export * from './entries.js';

@@ -191,11 +191,11 @@ describe('openFilesSource rejects with advice', () => {
     await writeGoodFiles();
     const limited = await root.intermediate('limited', { nameConstraints: true });
     writeLeaf((await limited.sign(signingRequest.signingRequestPem)) + limited.root);
-    await expectCertificateError('does not chain', 'name constraints', 'from another authority');
+    await expectCertificateError('does not accept', 'name constraints', 'from another authority');
     const short = await root.intermediate('short', { pathLength: 0 });
     const below = await short.intermediate('below');
     writeLeaf((await below.sign(signingRequest.signingRequestPem)) + below.root + short.root);
-    await expectCertificateError('does not chain', 'path length');
+    await expectCertificateError('does not accept', 'path length');
   });
 
   it('for the key of another leaf, an RSA key, or no key', async () => {

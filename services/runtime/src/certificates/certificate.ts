@@ -5,6 +5,7 @@ import {
   type DecodedCertificate,
   decodeCertificate,
   isSignatureWellFormed,
+  isVersion1Certificate,
 } from '@starling/gossip/format';
 
 export class OpenSslCertificate implements Certificate<boolean> {
@@ -80,16 +81,36 @@ export function keyIdOf({ publicKey }: Pick<DecodedCertificate, 'publicKey'>): s
   return createHash('sha256').update(publicKey).digest('hex').slice(0, 32);
 }
 
-/** The certificates in a text, in its order; null if one of them is damaged. Other PEM blocks are ignored. */
+/** The certificates in a text, in its order; null if one of them is unusable. Other PEM blocks are ignored. */
 export function parseCertificates(pem: string): X509Certificate[] | null {
-  try {
-    const certificates = (pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []).map(
-      (block) => new X509Certificate(withoutIndentation(block)),
-    );
-    return certificates.every(({ raw }) => decodeCertificate(raw) !== null) ? certificates : null;
-  } catch {
-    return null;
-  }
+  const certificates = readBlocks(pem);
+  return certificates.every(isUsable) ? certificates : null;
+}
+
+/** Says why `parseCertificates` has returned no certificate. The text follows the name of the file. */
+export function describeUnusablePem(pem: string): string {
+  const certificates = readBlocks(pem);
+  const old = certificates.find((certificate) => certificate !== null && isVersion1Certificate(certificate.raw));
+  if (old)
+    return `contains "${String(old.subject).replaceAll('\n', ', ')}", a certificate of X.509 version 1. Remove it, or replace it by one of version 3`;
+  if (!certificates.some(isUsable)) return 'contains no valid PEM certificate';
+  const number = certificates.findIndex((certificate) => !isUsable(certificate)) + 1;
+  return `contains a damaged certificate (number ${number} of ${certificates.length}). Remove or replace it`;
+}
+
+/** Returns null for each block that OpenSSL cannot read. */
+function readBlocks(pem: string): (X509Certificate | null)[] {
+  return (pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []).map((block) => {
+    try {
+      return new X509Certificate(withoutIndentation(block));
+    } catch {
+      return null;
+    }
+  });
+}
+
+function isUsable(certificate: X509Certificate | null): certificate is X509Certificate {
+  return certificate !== null && decodeCertificate(certificate.raw) !== null;
 }
 
 /** Null if there is no private key, or one with a passphrase. */

@@ -10,6 +10,7 @@ import {
 } from '@starling/gossip/format';
 import {
   describeKeyType,
+  describeUnusablePem,
   leafKeyType,
   OpenSslCertificate,
   parseCertificates,
@@ -17,7 +18,14 @@ import {
   sha256,
 } from './certificate.js';
 import { CertificateError, toCertificateError } from './certificate-error.js';
-import { type BuiltChain, chooseChain, findChains, handoverMs, latestEndOf } from './chain-building.js';
+import {
+  type BuiltChain,
+  type ChainFailure,
+  chooseChain,
+  findChains,
+  handoverMs,
+  latestEndOf,
+} from './chain-building.js';
 import type { TrustedRoots } from './trusted-roots.js';
 
 /** Chain, key and roots as TLS libraries take them, PEM. */
@@ -104,10 +112,7 @@ export function buildTls(
 ): Omit<Certificates, 'roots' | 'uri' | 'isShared' | 'fingerprint'> & { readonly leaf: OpenSslCertificate } {
   const { leaf, written, keyPem } = readLeaf(files);
   const chains = findChains(leaf, [...written, ...roots.certificates], roots);
-  if (!chains.ok)
-    throw new CertificateError(
-      `${files.leafName} does not chain to a trusted root (${roots.certificates.length} loaded): ${chains.reason}. ${chainAdviceFor(chains.reason)}`,
-    );
+  if (!chains.ok) throw new CertificateError(describeChainFailure(chains.reason, files.leafName, roots));
   const { certificates, anchors, period } = chooseChain(chains.value, written, roots, wallMs);
   // A process with an expired chain keeps its roots, because its own programs still connect to it.
   const trust = roots.usableWith(certificates, anchors, Math.min(wallMs, period.notAfterMs));
@@ -128,7 +133,7 @@ export function buildTls(
 /** Returns the certificate of the key, all certificates of the file, and the key in PKCS#8. */
 function readLeaf({ leafPem, keyPem, leafName, keyName }: LeafFiles) {
   const certificates = parseCertificates(leafPem) ?? [];
-  if (certificates.length === 0) throw new CertificateError(`${leafName} contains no valid PEM certificate.`);
+  if (certificates.length === 0) throw new CertificateError(`${leafName} ${describeUnusablePem(leafPem)}.`);
   const key = parsePrivateKey(keyPem);
   if (key === null)
     throw new CertificateError(`${keyName} holds no private key in PEM form that can be used without a passphrase.`);
@@ -163,9 +168,8 @@ function lastingAuthoritiesOf(chains: readonly BuiltChain[], roots: TrustedRoots
   return lists.reduce((best, list) => (endOf(list) > endOf(best) ? list : best));
 }
 
-/** No further root helps if an authority of the chain has a property that Starling does not support. */
-function chainAdviceFor(reason: string): string {
-  return reason.includes(', and an authority has')
-    ? 'Get a certificate from another authority, such as the one that "starling init" creates.'
-    : 'If you trust that authority, add its root to the trust directory; otherwise get a certificate from a trusted one. The file must also hold all intermediates.';
+function describeChainFailure({ text, breaksRule }: ChainFailure, leafName: string, roots: TrustedRoots): string {
+  return breaksRule
+    ? `${leafName} has a chain that Starling does not accept: ${text}. Get a certificate from another authority, such as the one that "starling init" creates.`
+    : `${leafName} does not chain to a trusted root (${roots.certificates.length} loaded): ${text}. If you trust that authority, add its root to the trust directory; otherwise get a certificate from a trusted one. The file must also hold all intermediates.`;
 }

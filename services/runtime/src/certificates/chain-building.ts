@@ -6,6 +6,7 @@
  * chain. So this file tries each path from the leaf upwards, and keeps the paths that the verifier accepts.
  */
 import {
+  chainErrorUnderRoots,
   checkChain,
   equalBytes,
   isSelfSigned,
@@ -16,12 +17,18 @@ import {
   type TrustedChain,
 } from '@starling/gossip/format';
 import { type OpenSslCertificate, runCheck } from './certificate.js';
-import { hasLoop, type Path, type TrustedRoots } from './trusted-roots.js';
+import { hasLoop, issuersOf, type Path, type TrustedRoots } from './trusted-roots.js';
 
 export interface BuiltChain extends TrustedChain<boolean> {
   /** The leaf and its intermediates, without the trusted certificates above them. */
   readonly certificates: Path;
   readonly anchors: Path;
+}
+
+export interface ChainFailure {
+  readonly text: string;
+  /** True if a certificate has a property that PROTOCOL 3.6 forbids, so that no further root helps. */
+  readonly breaksRule: boolean;
 }
 
 /** Authorities that have signed each other make any number of paths. The shortest paths are tried first. */
@@ -39,7 +46,7 @@ export function findChains(
   leaf: OpenSslCertificate,
   others: readonly OpenSslCertificate[],
   roots: TrustedRoots,
-): Result<readonly BuiltChain[]> {
+): Result<readonly BuiltChain[], ChainFailure> {
   const paths = findPaths(leaf, others);
   const results = paths.map((path) => runCheck(checkChain(path, roots.certificates)));
   const chains = results.flatMap((result, i) =>
@@ -50,11 +57,13 @@ export function findChains(
   const hasTrustedIssuer = (path: Path): boolean =>
     roots.certificates.some(({ decoded }) => equalBytes(decoded.subject, lastOf(path).decoded.issuer));
   const closest = paths.filter(hasTrustedIssuer).at(-1) ?? (paths.at(-1) as Path);
+  const brokenRule = chainErrorUnderRoots(
+    closest.map(({ decoded }) => decoded),
+    issuersOf(closest, roots.certificates).map(({ decoded }) => decoded),
+  );
   const { reason } = results[paths.indexOf(closest)] as { readonly reason: string };
-  return {
-    ok: false,
-    reason: `its last issuer is "${lastOf(closest).x509.issuer.replaceAll('\n', ', ')}", and ${reason}`,
-  };
+  const text = `its last issuer is "${lastOf(closest).x509.issuer.replaceAll('\n', ', ')}", and ${brokenRule ?? reason}`;
+  return { ok: false, reason: { text, breaksRule: brokenRule !== null } };
 }
 
 function findPaths(leaf: OpenSslCertificate, others: readonly OpenSslCertificate[]): Path[] {

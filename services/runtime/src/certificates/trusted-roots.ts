@@ -108,7 +108,8 @@ function canFail(path: Path, issuer: OpenSslCertificate, trusted: Path): boolean
   return above.length === 0 || above.some((next) => canFail(longer, next, trusted));
 }
 
-function issuersOf(path: Path, trusted: Path): Path {
+/** Returns the trusted certificates that have signed the last certificate of the path. */
+export function issuersOf(path: Path, trusted: Path): Path {
   const last = path.at(-1) as OpenSslCertificate;
   return trusted.filter((issuer) => namesIssuer(last.decoded, issuer.decoded) && last.isSignedBy(issuer));
 }
