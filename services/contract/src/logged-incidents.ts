@@ -1,6 +1,5 @@
 /** Joins the entries of the incident log into incidents for people: one cause, and its victims. */
 import { describeAcknowledgementInFull } from './finding-text.js';
-import { titleOf } from './headline.js';
 import { describeAffected, describeAlsoAffected } from './incident-groups.js';
 import { isLedBy } from './released-texts.js';
 import { describeTitle } from './statement.js';
@@ -12,11 +11,6 @@ const maxVictims = 1_000;
 export interface JoinedIncident extends IncidentInfo {
   /** The line that lists the victims beyond the title; empty if there are none. */
   readonly affected: string;
-}
-
-/** Returns the title of an incident, which is the same in messages, lists, summaries and reports. */
-export function titleOfIncident(cause: IncidentInfo): string {
-  return cause.title ?? titleOf([cause.finding]);
 }
 
 /** Keeps the order of the causes. A victim whose cause is not among the entries stands alone. */
@@ -32,7 +26,7 @@ export function wholeIncidentsOf(entries: readonly IncidentInfo[]): WholeInciden
     const timeline = members.flatMap(timelineOf).sort((a, b) => a.time.localeCompare(b.time));
     return {
       id,
-      title: titleOfIncident(cause),
+      title: cause.title,
       severity: finding.severity,
       isQuiet: members.every((member) => member.finding.isQuiet === true),
       start,
@@ -86,7 +80,7 @@ export function joinIncident(cause: IncidentInfo, victims: readonly IncidentInfo
   const affected = victims.filter(({ outcome }) => outcome !== 'replaced').map((victim) => victim.finding);
   const isCritical = affected.some(({ severity, isQuiet }) => severity === 'critical' && isQuiet !== true);
   // An entry forgets a harm that has recovered, but keeps the title that begins with that harm.
-  const named = affected.find((victim) => isLedBy(titleOfIncident(cause), describeTitle(victim)));
+  const named = affected.find((victim) => isLedBy(cause.title, describeTitle(victim)));
   const harm = named && ({ ...named, link: 'lead' } as const);
   return {
     ...cause,

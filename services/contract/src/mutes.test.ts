@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { instructionsFor } from './edit-instructions.js';
-import { muteSectionFor, type MuteScope, nameMute, proposeMute } from './mutes.js';
+import { muteSectionOf, type MuteScope, nameMute, proposeMute } from './mutes.js';
 import type { Finding } from './types.js';
 
 const nodes = [{ id: 'a1', name: 'db-1' }];
@@ -39,10 +39,13 @@ it("a mute covers the service's own port, but neither another service nor a chec
   expect(rule).toEqual(['unit-failed:redis.service', 'port-closed:6379']);
 });
 
-it('a network with an earlier release gets the section that this release ignores', () => {
-  expect(muteSectionFor(['0.5.0', '0.4.0'])).toBe('x-mutes');
-  expect(muteSectionFor(['0.5.0', '0.10.0'])).toBe('mutes');
-  expect(muteSectionFor(['0.5.0'], 'x-mutes:\n')).toBe('x-mutes');
+it('a stored policy keeps its section x-mutes', () => {
+  expect([null, 'checks:\n', 'mutes:\n', 'x-mutes:\n'].map(muteSectionOf)).toEqual([
+    'mutes',
+    'mutes',
+    'mutes',
+    'x-mutes',
+  ]);
 });
 
 it('the instructions keep a foreign name as text, in a shell and in Helm values', () => {

@@ -94,15 +94,7 @@ export function policyFieldsOf({ rule, machine, on, severity, reason }: Mute): o
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }
 
-/**
- * Returns the name of the policy's section for mutes. Releases 0.3.0 and 0.4.0 report an unknown section as an error, but
- * ignore a section whose name begins with `x-`.
- */
-export function muteSectionFor(versions: readonly string[], policyText: string | null = null): 'mutes' | 'x-mutes' {
-  const existing = /^[ \t]*"?((?:x-)?mutes)"?:/m.exec(policyText ?? '')?.[1];
-  return (existing === undefined ? versions.some(predatesMutes) : existing === 'x-mutes') ? 'x-mutes' : 'mutes';
-}
-
-export function predatesMutes(version: string): boolean {
-  return /^0\.[0-4]\./.test(version);
+/** Returns the name of the policy's section for mutes. A stored policy may have `x-mutes`, which releases up to 0.9.0 wrote. */
+export function muteSectionOf(policyText: string | null): 'mutes' | 'x-mutes' {
+  return /^[ \t]*"?((?:x-)?mutes)"?:/m.exec(policyText ?? '')?.[1] === 'x-mutes' ? 'x-mutes' : 'mutes';
 }

@@ -27,6 +27,7 @@ export const problems = {
   'trial-rejected': { status: 409, title: 'Trial of a check not accepted' },
   'page-rejected': { status: 409, title: 'Address of the web UI not accepted' },
   'seeds-rejected': { status: 409, title: 'Seeds not accepted' },
+  'sign-out-rejected': { status: 409, title: 'Sign-out not accepted' },
   'method-not-allowed': { status: 405, title: 'Method not allowed' },
   'request-timeout': { status: 408, title: 'Request timeout' },
   'too-large': { status: 413, title: 'Request too large' },

@@ -25,7 +25,7 @@ export function seriesCsv(response: SeriesResponse, isTrimmed: boolean = false):
   const fromMs = Date.parse(response.from);
   const rows = (lines[0]?.values ?? []).map((_, step) => lines.map(({ values }) => values[step] ?? null));
   const first = isTrimmed ? rows.findIndex((row) => row.some((value) => value !== null)) : 0;
-  const { incomplete = [] } = response;
+  const { incomplete } = response;
   const texts = rows.map((row, step) => {
     const atMs = fromMs + 1_000 * response.stepSeconds * step;
     const lacking = incomplete.filter((span) => includesTime(span, atMs));
@@ -46,7 +46,7 @@ export function includesTime({ from, to }: IncompleteSpan, atMs: number): boolea
 
 const reasonTexts: ReadonlyMap<string, string> = new Map([
   ['gone', 'not running'],
-  ['old-release', 'a release before 0.7.0'],
+  ['old-release', 'keeps no series'],
   ['busy', 'too many questions; try again in a moment'],
   ['other-unit', 'the metric has another unit there'],
   ['partial', 'a line may lack values that the rest includes'],
@@ -74,7 +74,7 @@ function describeByReason(spans: readonly IncompleteSpan[]): string[] {
 }
 
 /** Returns the sentences that belong below a chart: what it lacks, and whether it adds up values of unknown meaning. */
-export function describeFlaws({ machines, incomplete = [], metric, lines, rest }: SeriesResponse): string[] {
+export function describeFlaws({ machines, incomplete, metric, lines, rest }: SeriesResponse): string[] {
   const ofAnswered = incomplete.filter(({ reason }) => ['not-measured', 'limit', 'removed'].includes(reason));
   const sentences = [...groupBy(ofAnswered, ({ reason }) => reason).values()].map((spans) => {
     const from = formatTimestamp(Math.min(...spans.map((span) => Date.parse(span.from))));

@@ -40,7 +40,6 @@ async function recordHour(dataDir: string): Promise<void> {
     predecessor: () => null,
     version: '1',
     nodeCount: () => 1,
-    oldNodes: () => [],
     publish: () => {},
     phase: 0,
   });

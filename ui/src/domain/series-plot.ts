@@ -114,7 +114,7 @@ function incompleteBandsOf(response: SeriesResponse, fromMs: number): PlotBand[]
 }
 
 /** Returns the names of the machines whose values a step lacks. */
-function lackingAt({ incomplete = [], from, stepSeconds }: SeriesResponse, step: number): string[] {
+function lackingAt({ incomplete, from, stepSeconds }: SeriesResponse, step: number): string[] {
   const atMs = Date.parse(from) + 1_000 * stepSeconds * step;
   return [...new Set(incomplete.filter((span) => includesTime(span, atMs)).map(({ name }) => name))].sort();
 }

@@ -3,7 +3,7 @@ import { computed, type ComputedRef, type Ref, ref } from 'vue';
 import {
   type EditInstructions,
   instructionsFor,
-  muteSectionFor,
+  muteSectionOf,
   paths,
   type PolicyEdit,
   type PolicyPlace,
@@ -11,7 +11,6 @@ import {
   type Session,
 } from '@starling/contract';
 import { fetchSession, isNotFound, request, urlOf } from '../api/rest.js';
-import { useNetwork } from './network.js';
 import { usePage } from './page.js';
 import { usePoll } from './poll.js';
 
@@ -43,7 +42,6 @@ const editCount = ref(0);
 
 export function usePolicyEditing(): PolicyEditing {
   const page = usePage();
-  const network = useNetwork();
   const fetchPolicy = (): Promise<Partial<PolicyResponse>> =>
     request<PolicyResponse>(urlOf(paths.policy, page.from)).catch((cause: unknown) =>
       isNotFound(cause) ? {} : Promise.reject(cause as Error),
@@ -53,10 +51,7 @@ export function usePolicyEditing(): PolicyEditing {
     intervalMs: (count) => (editCount.value > 0 && count < earlyRequests ? firstIntervalMs : laterIntervalMs),
     request: async () => ({ policy: await fetchPolicy(), session: await fetchSession() }),
   });
-  const muteSection = computed(() => {
-    const versions = [...(network.newest.value?.nodes.values() ?? [])].map(({ node }) => node.version);
-    return muteSectionFor(versions, answer.value?.policy.text);
-  });
+  const muteSection = computed(() => muteSectionOf(answer.value?.policy.text ?? null));
   const installation = computed(() => {
     const policy = answer.value?.policy;
     return policy === undefined ? null : (policy.installation ?? (policy.origin === 'helm' ? 'kubernetes' : 'host'));

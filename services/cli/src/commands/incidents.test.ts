@@ -7,6 +7,8 @@ import { formatIncident, formatIncidentList, incidentsCsv } from './incidents.js
 const asOf = { node: 'a', name: 'a', time: '2026-12-22T16:00:00.000Z' };
 const disk: IncidentInfo = {
   id: '3fa2c41d-1797862800',
+  incidentId: '3fa2c41d-1797862800',
+  title: '=host-2 has a full disk',
   start: '2026-12-21T14:20:00.000Z',
   end: '2026-12-21T14:50:00.000Z',
   durationSeconds: 1_800,

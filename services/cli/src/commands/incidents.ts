@@ -20,7 +20,6 @@ import {
   type OwnerFilter,
   parseIncidentId,
   printable,
-  titleOfIncident,
   wholeIncidentsOf,
 } from '@starling/contract';
 import { ApiClient } from '../api-client.js';
@@ -130,7 +129,7 @@ export function formatIncidentList({ asOf, incidents }: IncidentsResponse): stri
       const details = describeBelowTitle(finding.harm?.link === 'lead' ? finding.harm : finding);
       const severity = coloured(finding.severity, printable(finding.severity));
       return [
-        [...row, severity, printable(titleOfIncident(incident))],
+        [...row, severity, printable(incident.title)],
         ...(details === '' ? [] : [['', '', '', '', printable(details)]]),
         ...(affected === '' ? [] : [['', '', '', '', printable(affected)]]),
       ];
@@ -139,7 +138,7 @@ export function formatIncidentList({ asOf, incidents }: IncidentsResponse): stri
 }
 
 export function formatIncident(answer: IncidentResponse, report: IncidentReport): string {
-  const { events, overview = [] } = report;
+  const { events, overview } = report;
   const { asOf, whole } = answer;
   const { meaning, advice } = whole ?? answer;
   const victims = whole?.affected ?? [];
@@ -167,7 +166,7 @@ export function formatIncident(answer: IncidentResponse, report: IncidentReport)
     ['Meaning', meaning],
     ['What to do', advice],
   ];
-  return `${printable(titleOfIncident(incident))}\n\n${formatTable(rows.map((cells) => cells.map(printable)))}`;
+  return `${printable(incident.title)}\n\n${formatTable(rows.map((cells) => cells.map(printable)))}`;
 }
 
 const rowLabels = { visitors: 'At its worst', why: 'Why', changed: 'Changes', run: 'To run' } as const;

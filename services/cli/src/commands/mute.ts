@@ -6,7 +6,7 @@ import {
   linesOfEdit,
   type Mute,
   muteNameOf,
-  muteSectionFor,
+  muteSectionOf,
   type MuteScope,
   nameMute,
   type NodeSummary,
@@ -167,7 +167,7 @@ async function makeEdit(
   flags: EditFlags,
 ): Promise<number> {
   const { file, json, 'dry-run': isDryRun } = flags;
-  const section = muteSectionFor([], before.text);
+  const section = muteSectionOf(before.text);
   const print = (lines: readonly string[]): void => lines.map(printable).forEach(linePrinter(json));
   const dryRunLines = isDryRun ? ['Nothing was changed, because of --dry-run.'] : [];
   if (before.origin === 'operator' && (file !== undefined || new OperatorFolder(flags.dir).exists))

@@ -13,7 +13,7 @@ const response = object({
   withoutJournal: {
     type: 'array',
     items: { type: 'string' },
-    description: 'Names of the selected nodes whose changes are unknown, because they are too old or keep no journal',
+    description: 'Names of the selected nodes whose changes are unknown, because they keep no journal',
   },
 });
 

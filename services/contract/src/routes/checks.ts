@@ -85,7 +85,7 @@ const check = object(
     verdict: {
       type: 'string',
       description:
-        'Refines `state`: a check that is `up` can be `slow` or `unreliable`, and a check that is `unknown` can be `starting`. Absent before release 0.3.0',
+        'Refines `state`: a check that is `up` can be `slow` or `unreliable`, and a check that is `unknown` can be `starting`',
     },
     summary: { type: 'string', description: 'Such as `down from 3 of 3 machines` or `fails only from zone-b`' },
     since,
@@ -106,17 +106,17 @@ const check = object(
     omittedPlaces: { type: 'integer' },
     history: {
       ...object({ day: totals, month: totals, year: totals }),
-      description: 'The last 24 hours, 30 days and 52 weeks. Absent for a built-in check, and before release 0.3.0',
+      description: 'The last 24 hours, 30 days and 52 weeks. Absent for a built-in check',
     },
     requests: {
       ...requests,
-      description: 'The real requests, if a router counts them. Absent before release 0.7.0',
+      description: 'The real requests, if a router counts them',
     },
     timeline: {
       type: 'array',
       items: span,
       description:
-        'What probes, real requests and machines have shown in the last hour, oldest first. Absent before release 0.8.0',
+        'What probes, real requests and machines have shown in the last hour, oldest first. Absent for a built-in check',
     },
     cause: {
       type: 'string',
@@ -136,12 +136,11 @@ const check = object(
             type: 'array',
             items: { type: 'string' },
             description:
-              'The names that release 0.5.0 gave to the entrance, such as `web-1:443`, which still select it',
+              'Other names that select the entrance, such as `web-1:443`. A policy that was signed with release 0.5.0 has them',
           },
           note: {
             type: 'string',
-            description:
-              'Says if the failure may be meant, or if the usual answer proves little. Absent before release 0.6.0',
+            description: 'Says if the failure may be meant, or if the usual answer proves little',
           },
         },
         ['formerNames', 'note'],
@@ -149,7 +148,7 @@ const check = object(
       description: 'Only for an entrance, which is a check that nobody has typed',
     },
   },
-  ['verdict', 'history', 'requests', 'timeline', 'cause', 'entrance', 'kubernetesCluster'],
+  ['history', 'requests', 'timeline', 'cause', 'entrance', 'kubernetesCluster'],
 );
 
 const result = object({
@@ -174,15 +173,8 @@ const checksResponse = object(
       items: check,
       description: 'The checks of the policy in their order, and then the entrances',
     },
-    proposals: {
-      type: 'array',
-      items: object({
-        name: { type: 'string', pattern: '^[A-Za-z0-9][A-Za-z0-9.-]*$' },
-        url: { type: 'string', pattern: '^tcp://[A-Za-z0-9.-]+:[0-9]+$' },
-        text: { type: 'string', description: 'Such as `port 5432 (postgres) on db-1 has clients`' },
-      }),
-      description: 'Proposed TCP checks. Only nodes of release 0.5.0 propose any',
-    },
+    // Programs that follow the manual of 0.9.0 may read this list.
+    proposals: { type: 'array', items: object({}), description: 'Always empty' },
     unlisted: {
       ...object({ count: { type: 'integer' }, text: { type: 'string', description: 'The limit in words' } }),
       description: 'The healthy entrances that are requested, but have no place in `checks`. Absent if there are none',
@@ -192,8 +184,7 @@ const checksResponse = object(
         sites: { type: 'array', items: unwatchedSite, description: 'Up to 200 sites, in the order of their names' },
         omitted: { type: 'integer', description: 'The number of further sites that are not watched' },
       }),
-      description:
-        'The sites that are declared, but whose outage would go unseen. Absent if there are none, and before release 0.6.0',
+      description: 'The sites that are declared, but whose outage would go unseen. Absent if there are none',
     },
   },
   ['proposals', 'unlisted', 'unwatched'],
@@ -215,25 +206,21 @@ export const getCheck = {
   path: `${paths.checks}/:id`,
   summary: 'One check with its state and the last day from each place',
   params: { id: { type: 'string', description: 'Name of the check' } },
-  response: object(
-    {
-      asOf,
-      slotSeconds: checksResponse.properties.slotSeconds,
-      check,
-      recent: {
-        type: 'array',
-        items: result,
-        description:
-          'Up to 360 results since the start of the answering node, oldest first. Absent before release 0.4.0',
-      },
-      months: {
-        type: 'array',
-        items: object({ month: { type: 'string', description: 'Such as `2027-01`, in UTC' }, ...totals.properties }),
-        description: 'Up to 13 calendar months, newest first. Absent before release 0.7.0',
-      },
+  response: object({
+    asOf,
+    slotSeconds: checksResponse.properties.slotSeconds,
+    check,
+    recent: {
+      type: 'array',
+      items: result,
+      description: 'Up to 360 results since the start of the answering node, oldest first',
     },
-    ['recent', 'months'],
-  ),
+    months: {
+      type: 'array',
+      items: object({ month: { type: 'string', description: 'Such as `2027-01`, in UTC' }, ...totals.properties }),
+      description: 'Up to 13 calendar months, newest first',
+    },
+  }),
 } as const satisfies ApiRoute;
 
 export type CheckResponse = FromSchema<typeof getCheck.response>;

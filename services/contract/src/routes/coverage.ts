@@ -35,30 +35,26 @@ export const getCoverage = {
   method: 'GET',
   path: '/v1/coverage',
   summary: 'What is watched, each gap with its remedy, and whether messages get out',
-  response: object(
-    {
-      asOf,
-      watched: { type: 'array', items: { type: 'string' }, description: 'Such as `5 machines` and `12 sites`' },
-      messages: object({
-        senders: { type: 'integer', description: 'Nodes that report and have a receiver' },
-        receivers: { type: 'array', items: { type: 'string' } },
-        text: { type: 'string', description: 'Such as `3 machines send to chat and pager; no delivery is failing`' },
-      }),
-      gaps: { type: 'array', items: gap, description: 'Up to 200 gaps: failing, then open, then accepted' },
-      omitted: { type: 'integer', description: 'The number of further gaps' },
-      isStarting: {
-        type: 'boolean',
-        description: 'True while a node has just started, and may still find sites and gaps. Since release 0.8.0',
-      },
-      uncheckedSites: {
-        type: 'array',
-        items: proposedCheck,
-        description:
-          'Advice, and no gaps: a proposed check for each declared public name that has none. Since release 0.8.0',
-      },
+  response: object({
+    asOf,
+    watched: { type: 'array', items: { type: 'string' }, description: 'Such as `5 machines` and `12 sites`' },
+    messages: object({
+      senders: { type: 'integer', description: 'Nodes that report and have a receiver' },
+      receivers: { type: 'array', items: { type: 'string' } },
+      text: { type: 'string', description: 'Such as `3 machines send to chat and pager; no delivery is failing`' },
+    }),
+    gaps: { type: 'array', items: gap, description: 'Up to 200 gaps: failing, then open, then accepted' },
+    omitted: { type: 'integer', description: 'The number of further gaps' },
+    isStarting: {
+      type: 'boolean',
+      description: 'True while a node has just started, and may still find sites and gaps',
     },
-    ['isStarting', 'uncheckedSites'],
-  ),
+    uncheckedSites: {
+      type: 'array',
+      items: proposedCheck,
+      description: 'Advice, and no gaps: a proposed check for each declared public name that has none',
+    },
+  }),
 } as const satisfies ApiRoute;
 
 export type GapInfo = FromSchema<typeof gap>;

@@ -19,7 +19,7 @@ const pageResponse = object({
   entries: signedAddress,
   tooOld: {
     type: 'array',
-    description: 'The running nodes whose release ignores a signed address',
+    description: 'Always empty. The command line of 0.9.0 reads the field',
     items: object({ id: nodeId, name: { type: 'string' } }),
   },
 });

@@ -51,6 +51,7 @@ const policyResponse = object(
       items: object({
         id: nodeId,
         name: { type: 'string' },
+        // A node of 0.9.0 answers `too-old` for a dead machine of an earlier release in its nodes.json.
         reason: { type: 'string', enum: ['too-old', 'absent', 'unconfirmed', 'other-file', 'error'] },
         error: { type: ['string', 'null'], description: 'What that node cannot read' },
       }),
@@ -69,13 +70,12 @@ const policyResponse = object(
     mutes: {
       type: 'array',
       items: muteSchema,
-      description: 'The mutes in force. Releases before 0.5.0 omit the field',
+      description: 'The mutes in force',
     },
     rules: {
       type: 'array',
       items: ruleSetting,
-      description:
-        'The rules of the policy, and the default rules with a threshold. Releases before 0.7.0 omit the field',
+      description: 'The rules of the policy, and the default rules with a threshold',
     },
     lapsedSince: {
       type: 'string',
@@ -93,7 +93,7 @@ const policyResponse = object(
       }),
     },
   },
-  ['origin', 'installation', 'helmRelease', 'mutes', 'rules', 'lapsedSince', 'lost'],
+  ['helmRelease', 'lapsedSince', 'lost'],
 );
 
 export type PolicyResponse = FromSchema<typeof policyResponse>;

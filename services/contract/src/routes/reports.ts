@@ -58,7 +58,7 @@ const chart = object(
       items: { type: ['number', 'null'] },
       description: 'The highest value of each step, at most 120; null where nothing is known',
     },
-    threshold: { type: 'number', description: 'The limit of the rule that has fired. Since release 0.8.0' },
+    threshold: { type: 'number', description: 'The limit of the rule that has fired' },
   },
   ['threshold'],
 );
@@ -76,13 +76,12 @@ const overviewRow = object(
 const report = object(
   {
     id: { type: 'string', description: 'The id in messages' },
-    title: { type: 'string', description: 'The title in messages; absent up to release 0.5.0' },
+    title: { type: 'string', description: 'The title in messages' },
     headline: { type: 'string', description: 'The harm and its cause in one sentence' },
     overview: {
       type: 'array',
       items: overviewRow,
-      description:
-        'The lines below the title: what visitors get, why, what changed, and what to run; absent up to release 0.6.0',
+      description: 'The lines below the title: what visitors get, why, what changed, and what to run',
     },
     precededBy: { ...texts, description: 'What changed before the cause began' },
     leads: {
@@ -117,13 +116,13 @@ const report = object(
     },
     meaning: { type: 'string', description: 'When Starling reports this cause. Backticks mark code' },
     charts: { type: 'array', items: chart },
-    series: { type: 'array', items: selectedSeries, description: 'Further charts; absent up to release 0.7.0' },
+    series: { type: 'array', items: selectedSeries, description: 'Further charts' },
     cause: object({
       key: { type: 'string', description: 'The `key` of the leading finding' },
       cause: { type: 'string', description: 'Such as `filesystem-full`' },
     }),
   },
-  ['title', 'overview', 'leads', 'series'],
+  ['leads'],
 );
 
 const params = { id: { type: 'string', description: 'Id of the incident' } } as const;

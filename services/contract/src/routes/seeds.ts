@@ -15,7 +15,7 @@ const seedsResponse = object({
   entries: { type: 'string', description: 'The signed seeds, base64url (docs/PROTOCOL.md 6.12)' },
   tooOld: {
     type: 'array',
-    description: 'The running nodes whose release ignores signed seeds',
+    description: 'Always empty. The command line of 0.9.0 reads the field',
     items: object({ id: nodeId, name: { type: 'string' } }),
   },
 });

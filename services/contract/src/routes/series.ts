@@ -12,7 +12,7 @@ const unanswered = object({
   reason: {
     type: 'string',
     description:
-      '`silent`: no answer came in time. `gone`: the node has failed or left. `old-release`: its release keeps no series. `busy`: a quota of questions is used up. `no-store`: the node has no files for series. `other-unit`: the node measures the metric in another unit than most nodes. `partial`: values that belong to a line may be in the rest. Later versions may add values',
+      '`silent`: no answer came in time. `gone`: the node has failed or left. `old-release`: the member answers no such question, as with telemetry only. `busy`: a quota of questions is used up. `no-store`: the node has no files for series. `other-unit`: the node measures the metric in another unit than most nodes. `partial`: values that belong to a line may be in the rest. Later versions may add values',
   },
   isFilledIn: { type: 'boolean', description: 'True if the replicated history has supplied values of this machine' },
 });
@@ -99,28 +99,25 @@ const incompleteSpan = object({
   to: { type: 'string', format: 'date-time' },
 });
 
-const valuesResponse = object(
-  {
-    asOf,
-    metric,
-    by: { type: 'string', description: 'As in the request' },
-    statistic: { type: 'string', enum: ['mean', 'max'] },
-    from: { type: 'string', format: 'date-time', description: 'Start of the first step' },
-    stepSeconds: { type: 'number' },
-    lines: { type: 'array', items: line, description: 'The largest first; empty if no series matches' },
-    rest: {
-      anyOf: [object({ series: seriesCount, values }), { type: 'null' }],
-      description: 'All other matching series as one line; null if there are none',
-    },
-    machines,
-    incomplete: {
-      type: 'array',
-      items: incompleteSpan,
-      description: 'The steps whose values may lack a machine or a series, at most 256 spans. Absent before 0.8.0',
-    },
+const valuesResponse = object({
+  asOf,
+  metric,
+  by: { type: 'string', description: 'As in the request' },
+  statistic: { type: 'string', enum: ['mean', 'max'] },
+  from: { type: 'string', format: 'date-time', description: 'Start of the first step' },
+  stepSeconds: { type: 'number' },
+  lines: { type: 'array', items: line, description: 'The largest first; empty if no series matches' },
+  rest: {
+    anyOf: [object({ series: seriesCount, values }), { type: 'null' }],
+    description: 'All other matching series as one line; null if there are none',
   },
-  ['incomplete'],
-);
+  machines,
+  incomplete: {
+    type: 'array',
+    items: incompleteSpan,
+    description: 'The steps whose values may lack a machine or a series, at most 256 spans',
+  },
+});
 
 export type SeriesListResponse = FromSchema<typeof listResponse>;
 export type SeriesResponse = FromSchema<typeof valuesResponse>;

@@ -17,21 +17,18 @@ const entry = object(
     start: { ...time, description: 'An incident may have begun before the span' },
     end: { ...time, type: ['string', 'null'], description: 'Null while an incident is open; absent for a moment' },
     text: { type: 'string', description: 'For an incident, its harm, duration and cause' },
-    incident: object(
-      {
-        id: { type: 'string' },
-        title: { type: 'string', description: 'The title in messages; absent up to release 0.5.0' },
-        cause: { type: 'string' },
-        severity: { type: 'string', enum: ['warning', 'critical'] },
-        isHarm: { type: 'boolean', description: 'True if a check, a job or a workload has failed' },
-        message: {
-          type: 'string',
-          enum: ['sent', 'muted', 'silenced', 'none', 'unknown'],
-          description: '`none`: no node has reported a message. `unknown`: the answering node did not see the incident',
-        },
+    incident: object({
+      id: { type: 'string' },
+      title: { type: 'string', description: 'The title in messages' },
+      cause: { type: 'string' },
+      severity: { type: 'string', enum: ['warning', 'critical'] },
+      isHarm: { type: 'boolean', description: 'True if a check, a job or a workload has failed' },
+      message: {
+        type: 'string',
+        enum: ['sent', 'muted', 'silenced', 'none', 'unknown'],
+        description: '`none`: no node has reported a message. `unknown`: the answering node did not see the incident',
       },
-      ['title'],
-    ),
+    }),
     isBeforeStart: { type: 'boolean', description: 'True for a gap that ends with the first start of the node' },
     namespaces: { type: 'array', items: { type: 'string' }, description: 'The Kubernetes namespaces that it concerns' },
   },

@@ -10,16 +10,13 @@ export const tryCheck = {
   query: { url: { type: 'string', description: 'Required: the URL of the check' } },
   required: ['url'],
   example: { url: 'https://shop.example/health' },
-  response: object(
-    {
-      asOf,
-      hasPassed: { type: 'boolean' },
-      reason: { type: ['string', 'null'], description: 'Why the probe has failed, such as `HTTP status 503`' },
-      durationSeconds: { type: 'number' },
-      status: { type: 'integer', description: 'The HTTP status, or 0; absent up to release 0.7.0' },
-    },
-    ['status'],
-  ),
+  response: object({
+    asOf,
+    hasPassed: { type: 'boolean' },
+    reason: { type: ['string', 'null'], description: 'Why the probe has failed, such as `HTTP status 503`' },
+    durationSeconds: { type: 'number' },
+    status: { type: 'integer', description: 'The HTTP status, or 0' },
+  }),
 } as const satisfies ApiRoute;
 
 export type TrialResponse = FromSchema<typeof tryCheck.response>;

@@ -99,7 +99,7 @@ export const finding = object(
     statement: {
       ...statement,
       description:
-        "The parts of the sentences that people read; absent for a user's rule, and from release 0.5.0 or earlier",
+        "The parts of the sentences that people read; absent for a user's rule, and in an incident that release 0.5.0 or earlier has stored",
     },
     since: {
       type: ['string', 'null'],
@@ -125,7 +125,7 @@ export const finding = object(
       type: 'array',
       items: { type: 'string' },
       description:
-        'With `isQuiet`, the names of the reasons, such as `stopped-on-request` (docs/reference/no-message.md). Later releases may add names; absent up to release 0.6.0',
+        'With `isQuiet`, the names of the reasons, such as `stopped-on-request` (docs/reference/no-message.md). Later releases may add names; absent in an incident that release 0.6.0 or earlier has stored',
     },
     about: {
       type: 'string',
@@ -240,13 +240,13 @@ export const finding = object(
           by: { type: 'string', description: 'Name of the node that sent the notification' },
           revision: {
             type: 'integer',
-            description: 'Rises with each alert and each update; absent up to release 0.6.0',
+            description:
+              'Rises with each alert and each update; absent in an incident that release 0.6.0 or earlier has stored',
           },
           receivers: {
             type: 'array',
             items: { type: 'string' },
-            description:
-              'The receivers that have taken the notification, such as `ntfy ntfy.sh`. For a sender up to release 0.6.0, all its receivers',
+            description: 'The receivers that have taken the notification, such as `ntfy ntfy.sh`',
           },
         },
         ['revision'],
@@ -304,5 +304,5 @@ export const findingList = {
   type: 'array',
   items: finding,
   description:
-    'What is wrong: critical findings first, then the oldest. Only a node that is too old to compute them, or runs with telemetry only, omits the field',
+    'What is wrong: critical findings first, then the oldest. Only a node that runs with telemetry only omits the field',
 } as const;

@@ -87,7 +87,7 @@ export const eventsResponse = object(
     },
     hasAll: {
       type: 'boolean',
-      description: 'True in the answer to `all=true`. Releases before 0.4.0 ignore that parameter',
+      description: 'True in the answer to `all=true`',
     },
   },
   ['hasAll'],

@@ -7,11 +7,11 @@ export const incident = object(
     id: { type: 'string', description: 'Never changes. Other nodes that know the incident also accept this id' },
     incidentId: {
       type: 'string',
-      description: 'The id in messages, which the entries of a cause and its victims share; absent up to release 0.5.0',
+      description: 'The id in messages, which the entries of a cause and its victims share',
     },
     title: {
       type: 'string',
-      description: 'The title that was last sent, or else the title with the widest harm; absent up to release 0.5.0',
+      description: 'The title that was last sent, or else the title with the widest harm',
     },
     start: { type: 'string', format: 'date-time', description: 'By the clock of the answering node' },
     end: { type: ['string', 'null'], format: 'date-time', description: 'Null while the incident is open' },
@@ -39,5 +39,5 @@ export const incident = object(
       description: 'Those that the answering node saw, oldest first',
     },
   },
-  ['incidentId', 'title', 'acknowledgements'],
+  ['acknowledgements'],
 );

@@ -37,10 +37,10 @@ const nodeLinks = object(
     zone: { type: ['string', 'null'] },
     links: {
       type: ['integer', 'null'],
-      description: 'Null if the node does not report, or is too old to measure them',
+      description: 'Null if the node does not report, or measures no links',
     },
     ...figures,
-    attachment: { ...attachment, description: 'Absent if the node does not report, or is older than 0.9.0' },
+    attachment: { ...attachment, description: 'Absent if the node does not report, or measures no links' },
   },
   ['attachment'],
 );

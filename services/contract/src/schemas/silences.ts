@@ -41,7 +41,7 @@ export const silencesResponse = object(
     oldSenders: {
       type: 'array',
       items: { type: 'string' },
-      description: 'Names of the senders that are too old to obey silences',
+      description: 'Always empty. The command line of 0.9.0 reads the field',
     },
     doubt: { type: 'string', description: 'Why the added silence may not do what was meant' },
   },

@@ -4,7 +4,7 @@ import {
   describeMute,
   isAboutPolicyItem,
   type Mute,
-  muteSectionFor,
+  muteSectionOf,
   policyFieldsOf,
   type RuleFields,
   withoutLineNumber,
@@ -67,7 +67,7 @@ export async function removeRule(policy: Policy, name: string): Promise<Result<P
 export async function copyItem(policy: Policy, item: Item, source: Policy): Promise<Result<Policy>> {
   const { entry } = await parseEntry(source.text, item);
   if (entry === undefined) throw new Error(`The source has no ${item.noun} ${item.name}.`);
-  const section = item.noun === 'mute' ? muteSectionFor([], source.text) : `${item.noun}s`;
+  const section = item.noun === 'mute' ? muteSectionOf(source.text) : `${item.noun}s`;
   return addItem(policy, item, getNodeValue(entry) as string | object, section);
 }
 

@@ -1,4 +1,4 @@
-import { type Finding, happened, type IncidentReportResponse, inState, timeless } from '@starling/contract';
+import { type Finding, happened, type IncidentReportResponse, inState, timeless, titleOf } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
 import type { ReportEntry } from './entries.js';
@@ -12,6 +12,8 @@ const asOf = { node: 'a', name: 'ops-1', time: timeAt(100) };
 function entryOf(finding: Finding, from: number, until: number | null, more: Partial<ReportEntry> = {}): ReportEntry {
   return {
     id: '3fa2c41d-1',
+    incidentId: '3fa2c41d-1',
+    title: titleOf([finding]),
     start: timeAt(from),
     end: until === null ? null : timeAt(until),
     durationSeconds: 60 * ((until ?? 100) - from),
@@ -265,7 +267,7 @@ it('a report says once that the database waits, and has no figure that only says
     examined: [{ ...service, role: 'cause', signs: ['keeps its clients waiting (up to 25 s)'] }],
   };
   const { report } = reportOf({ cause: entryOf(finding, 10, null), victims: [entryOf(shop, 10, null)], others: [] });
-  expect([report.title, ...(report.overview ?? []).map(({ text }) => text)]).toEqual([
+  expect([report.title, ...report.overview.map(({ text }) => text)]).toEqual([
     `shop is down; ${title}`,
     'HTTP status 500',
     'Try first, on b',

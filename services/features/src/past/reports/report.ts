@@ -24,7 +24,6 @@ import {
   type ReportChart,
   type ReportEvent,
   type SelectedSeries,
-  titleOfIncident,
 } from '@starling/contract';
 import { isWitnessedCause } from '../../core/causes/leads.js';
 import { kindOf } from '../../core/finding-kinds.js';
@@ -81,7 +80,7 @@ function reportOf(facts: ReportFacts): IncidentReport {
   const units = kept?.chain.at(-1)?.subjects.filter((id) => id.startsWith('unit/')) ?? [];
   const edges = units.map((to) => ({ from: finding.about ?? '', to, origin: 'built-in', state: 'failing' }) as const);
   const leads = isWitnessedCause(finding) ? [] : leadsOf(cause);
-  const title = printable(titleOfIncident(cause));
+  const title = printable(cause.title);
   const firstCommand = firstCommandOf({ ...finding, examined: [...examined] }, { edges }, () => finding.name);
   const shownNames = new Set([
     ...rows.map(({ name }) => name),
@@ -296,7 +295,7 @@ function otherFaultsOf(facts: ReportFacts): IncidentReport['otherFaults'] {
     const { key, cause: kind } = other.cause.finding;
     const isAlerting = [other.cause, ...other.victims].some(({ finding }) => finding.isQuiet !== true);
     if (isAlerting && !kindOf(kind).isTransient && !faults.has(key))
-      faults.set(key, { text: titleOfIncident(other.cause), reason: unconnected });
+      faults.set(key, { text: other.cause.title, reason: unconnected });
   }
   for (const { finding } of [cause, ...victims]) faults.delete(finding.key);
   // The evidence already names the faults that are possibly related.

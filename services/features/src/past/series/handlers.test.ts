@@ -113,10 +113,10 @@ it('an answer names the missing machines, fills in from the replicated history, 
   });
   const answer = await chart({ by: 'service' });
   expect(seriesCsv(answer)).toBe(
-    `time,"db","'=cmd",incomplete\n${hour.from},1001,2,"gone (not running), earlier (a release before 0.7.0), mute (no answer in time)"\n`,
+    `time,"db","'=cmd",incomplete\n${hour.from},1001,2,"gone (not running), earlier (keeps no series), mute (no answer in time)"\n`,
   );
   expect(describeMissingMachines(answer.machines)).toEqual([
-    'Missing: earlier (a release before 0.7.0).',
+    'Missing: earlier (keeps no series).',
     'From the replicated history: gone (not running).',
     'Missing: mute (no answer in time).',
   ]);
