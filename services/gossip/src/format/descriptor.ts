@@ -1,7 +1,7 @@
 /** Descriptors (record kind 1): name, labels and metrics of a node (PROTOCOL 4.6). */
 import { limits } from '../limits.js';
 import { Reader } from './reader.js';
-import { encodeUtf8 } from './utf8.js';
+import { encodeUtf8, utf8Length } from './utf8.js';
 import { Writer } from './writer.js';
 import { compareBytes } from './bytes.js';
 
@@ -79,7 +79,7 @@ function sortedAttributes(attributes: MetricDefinition['attributes']): [string, 
 
 /** Size of the texts in the `metricId`, without building it. */
 function idBytes({ name, attributes }: MetricDefinition): number {
-  return [name, ...Object.entries(attributes).flat()].reduce((total, text) => total + encodeUtf8(text).length, 0);
+  return [name, ...Object.entries(attributes).flat()].reduce((total, text) => total + utf8Length(text), 0);
 }
 
 /** Why a descriptor cannot contain the metric, in words for an operator; null when it can. */
@@ -89,28 +89,27 @@ export function metricError({ name, attributes, unit, exponent }: MetricDefiniti
   if (invalid !== undefined)
     return `"${invalid}" must be a letter, followed by at most 79 letters, digits or characters of _.:/-`;
   if (pairs.length > max.attributes) return `it has ${pairs.length} attributes, more than ${max.attributes}`;
-  const long = pairs.find(([, value]) => encodeUtf8(value).length > max.attributeBytes);
+  const long = pairs.find(([, value]) => utf8Length(value) > max.attributeBytes);
   if (long !== undefined) return `the value of "${long[0]}" has more than ${max.attributeBytes} bytes`;
   const unprintable = pairs.find(([, value]) => controlCharacter.test(value));
   if (unprintable !== undefined) return `the value of "${unprintable[0]}" contains a control character`;
-  if (encodeUtf8(unit).length > max.unitBytes) return `the unit "${unit}" has more than ${max.unitBytes} bytes`;
+  if (utf8Length(unit) > max.unitBytes) return `the unit "${unit}" has more than ${max.unitBytes} bytes`;
   return Number.isInteger(exponent) && Math.abs(exponent) <= max.exponent ? null : 'its exponent is not in -9 to 9';
 }
 
 /** Why the descriptor cannot be encoded, in words for an operator; null when it can. */
 export function descriptorError(descriptor: Descriptor): string | null {
-  const byteLength = (text: string) => encodeUtf8(text).length;
   const labels = Object.entries(descriptor.labels);
-  if (descriptor.name === '' || byteLength(descriptor.name) > max.nameBytes)
+  if (descriptor.name === '' || utf8Length(descriptor.name) > max.nameBytes)
     return `the name must have 1 to ${max.nameBytes} bytes`;
   if (controlCharacter.test(descriptor.name)) return 'the name must not contain control characters';
-  if (byteLength(descriptor.version) > max.versionBytes)
+  if (utf8Length(descriptor.version) > max.versionBytes)
     return `the version must have at most ${max.versionBytes} bytes`;
   if (labels.length > limits.maxLabels) return `at most ${limits.maxLabels} labels, not ${labels.length}`;
   for (const [key, value] of labels) {
-    if (key === '' || byteLength(key) > max.keyBytes)
+    if (key === '' || utf8Length(key) > max.keyBytes)
       return `the label key "${key}" must have 1 to ${max.keyBytes} bytes`;
-    if (byteLength(value) > max.valueBytes)
+    if (utf8Length(value) > max.valueBytes)
       return `the value of label "${key}" must have at most ${max.valueBytes} bytes`;
   }
   const { metrics, slowMetrics } = descriptor;

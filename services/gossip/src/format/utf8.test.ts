@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { decodeUtf8, encodeUtf8, truncateText } from './utf8.js';
+import { decodeUtf8, encodeUtf8, truncateText, utf8Length } from './utf8.js';
 
 it('a byte order mark stays part of the text', () => {
   expect(decodeUtf8(encodeUtf8('\uFEFFaö€🐦'))).toBe('\uFEFFaö€🐦');
@@ -12,6 +12,10 @@ it.each([
   ['a truncated character', [0xe2, 0x82]],
 ])('%s is malformed, and does not affect the next text', (_, bytes) => {
   expect([decodeUtf8(Uint8Array.from(bytes)), decodeUtf8(Uint8Array.of(0x61))]).toEqual([null, 'a']);
+});
+
+it('the length of a text counts its bytes', () => {
+  expect(['', 'cpu', 'aö€🐦\n'].map(utf8Length)).toEqual([0, 3, 11]);
 });
 
 it('a text is truncated only if its bytes exceed the limit', () => {

@@ -16,6 +16,11 @@ export function encodeUtf8(text: string): Uint8Array {
   return encoder.encode(text);
 }
 
+/** Returns the size of a text in UTF-8. Most texts are ASCII, and need no call of the encoder, which is slow for short texts. */
+export function utf8Length(text: string): number {
+  return /^[ -~]*$/.test(text) ? text.length : encoder.encode(text).length;
+}
+
 /** Truncates to `maxBytes` in UTF-8, and replaces control characters with spaces. */
 export function truncateText(text: string, maxBytes: number): string {
   // One UTF-16 code unit takes at least one byte and at most three, so the work does not depend on the text's length.
