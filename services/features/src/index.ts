@@ -31,7 +31,6 @@ export * from './core/incidents/stored-incidents.js';
 export * from './records/notification-records.js';
 export { headlineOfIncident } from './past/reports/headline.js';
 export { outcomeLabels } from './past/reports/markdown.js';
-export { reportFromLog } from './past/reports/report.js';
 export { ruleSeriesOf, serviceOfRule } from './core/selected-series.js';
 export * from './core/finder.js';
 export * from './core/quiet.js';

@@ -96,17 +96,8 @@ describe.skipIf(browserSkipReason !== '')(`A person asks${browserSkipReason}`, (
     const page = await open(shop);
     await page.getByRole('searchbox').fill('queue');
     await click(page.getByTestId('matching-metrics').getByRole('link', { name: 'queue_length' }));
-    const expectQueues = async (): Promise<void> => {
-      for (const machine of ['app-1', 'app-2']) await line(page, machine, /app-\d\s*[1-4]\d/).waitFor();
-      expect(await page.getByTestId('missing-machines').innerText()).toBe(
-        `Missing: ${muteMachine} (no answer in time).`,
-      );
-    };
-    await expectQueues();
-
-    // Release 0.6.0 compared the present values of a metric at this address.
-    await page.goto(`${shop.url}?view=table&metric=${encodeURIComponent('queue_length{queue="orders"}')}&sort=-metric`);
-    await expectQueues();
+    for (const machine of ['app-1', 'app-2']) await line(page, machine, /app-\d\s*[1-4]\d/).waitFor();
+    expect(await page.getByTestId('missing-machines').innerText()).toBe(`Missing: ${muteMachine} (no answer in time).`);
 
     await page.goto(`${shop.url}?page=metrics&metric=starling.service.cpu.time&range=24h`);
     await page.getByTestId('changes').getByText('app-1: checkout.service was restarted').waitFor();

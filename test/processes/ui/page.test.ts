@@ -253,7 +253,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
   });
 
   it('works under the path prefix of a proxy, also without the final slash', async () => {
-    const { page, complaints } = await openThroughProxy('/network?view=table', {
+    const { page, complaints } = await openThroughProxy('/network?view=list', {
       prefix: '/network',
       passesUpgrades: true,
     });
@@ -288,7 +288,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
   });
 
   it('shows the view of another node while the designated one hangs, even if it is opened then', async () => {
-    const { page } = await openThroughProxy('/?view=table', { prefix: '', passesUpgrades: true });
+    const { page } = await openThroughProxy('/?view=list', { prefix: '', passesUpgrades: true });
     await waitForLiveState(page);
     await command('pause', 'node-1');
     const notice = /^node-1 has not answered since \d\d:\d\d\. This is the view of node-\d\.$/;

@@ -49,8 +49,6 @@ import { useStorage } from '@vueuse/core';
 const timeoutMs = 8_000;
 /** A test message waits for the answers of its receivers. */
 const actionTimeoutMs = 30_000;
-/** The deprecated fields are not signed, and would make the stream much larger. */
-export const withoutDeprecated = { deprecated: 'false' } as const;
 export const noAnswerText = 'The gateway does not answer.';
 /** Emits `required` when the gateway asks for its token, and `answered` with the outcome when the sign-in closes. */
 export const tokenRequests = new EventTarget();
@@ -88,7 +86,7 @@ export class GatewayApiError extends Error {
   problemType: string | undefined;
 }
 
-/** Also what a node answers to a request for something that it is too old to know. */
+/** A node with telemetry only also answers 404, to each request that needs the monitor. */
 export const isNotFound = (error: unknown): boolean => error instanceof GatewayApiError && error.status === 404;
 
 /**
@@ -164,15 +162,14 @@ function signInOutcome(): Promise<boolean> {
   );
 }
 
-/** Resolves to null if the node is too old to have the route. @throws GatewayApiError */
+/** Resolves to null if the node refuses the route, as with telemetry only. @throws GatewayApiError */
 function requestIfServed<T>(url: string): Promise<T | null> {
   return request<T>(url).catch((error: unknown) => (isNotFound(error) ? null : Promise.reject(error as Error)));
 }
 
 export const fetchGateway = () => request<GatewayStatus>(urlOf(paths.gateway, null));
 export const fetchTrust = () => request<TrustResponse>(urlOf(paths.trust, null));
-export const fetchNode = (id: string, from: string | null) =>
-  request<NodeResponse>(urlOf(paths.node(id), from, withoutDeprecated));
+export const fetchNode = (id: string, from: string | null) => request<NodeResponse>(urlOf(paths.node(id), from));
 export const fetchMetric = (id: string, from: string | null) =>
   request<MetricResponse>(urlOf(paths.metric(encodeURIComponent(id)), from));
 export const forgetNode = (id: string, from: string | null) =>
@@ -196,7 +193,7 @@ export const fetchHistory = (
       to: ago(endAgeMs),
     }),
   );
-export const fetchNodes = (from: string | null) => request<NodesResponse>(urlOf(paths.nodes, from, withoutDeprecated));
+export const fetchNodes = (from: string | null) => request<NodesResponse>(urlOf(paths.nodes, from));
 export const fetchEvents = (from: string | null) =>
   request<EventsResponse>(urlOf(paths.events, from, { from: '24h', all: 'true' }));
 /** Importing the route itself would add the schemas of all routes to the first load. */
@@ -205,8 +202,8 @@ export const fetchChanges = (id: string, from: string | null): Promise<ChangesRe
   requestIfServed(urlOf(changesPath, from, { node: id, from: '366d' }));
 export const fetchRecentChanges = (from: string | null, since: string): Promise<ChangesResponse | null> =>
   requestIfServed(urlOf(changesPath, from, { from: since }));
-export const fetchServicePast = (subject: string, from: string | null, since: string): Promise<ServicePast | null> =>
-  requestIfServed(urlOf('/v1/services/past', from, { subject, from: since }));
+export const fetchServicePast = (subject: string, from: string | null, since: string): Promise<ServicePast> =>
+  request(urlOf('/v1/services/past', from, { subject, from: since }));
 export const fetchDecodedRecord = (id: string, kind: string, from: string | null) =>
   request<DecodedRecordResponse>(urlOf(paths.decodedRecord(id, kind), from));
 export const fetchLinks = (from: string | null) => request<NetworkResponse>(urlOf(paths.network, from));
@@ -220,8 +217,8 @@ export const fetchWorkloads = (from: string | null): Promise<WorkloadsResponse |
   requestIfServed(urlOf('/v1/workloads', from, { usage: 'true' }));
 export const fetchHostServices = (from: string | null): Promise<HostServicesResponse | null> =>
   requestIfServed(urlOf('/v1/services', from));
-export const fetchTrace = (origin: string | null, from: string | null): Promise<TraceResponse | null> =>
-  requestIfServed(urlOf('/v1/trace', from, origin === null ? {} : { origin }));
+export const fetchTrace = (origin: string | null, from: string | null): Promise<TraceResponse> =>
+  request(urlOf('/v1/trace', from, origin === null ? {} : { origin }));
 export const tryCheck = (url: string, from: string | null): Promise<TrialResponse> =>
   request(urlOf('/v1/check-trials', from, { url }), 'POST');
 export const sendTestMessage = (from: string | null): Promise<NotificationTestResponse> =>
@@ -247,12 +244,12 @@ export const cancelSilence = (id: string, from: string | null) =>
   request<SilencesResponse>(urlOf(paths.cancelSilence(encodeURIComponent(id)), from), 'POST');
 export const fetchIncidents = (from: string | null, query: Readonly<Record<string, string>> = {}) =>
   request<IncidentsResponse>(urlOf('/v1/incidents', from, query));
-export const fetchWholeIncidents = (from: string | null): Promise<WholeIncidentsResponse | null> =>
-  requestIfServed(urlOf('/v1/whole-incidents', from));
+export const fetchWholeIncidents = (from: string | null): Promise<WholeIncidentsResponse> =>
+  request(urlOf('/v1/whole-incidents', from));
 export const fetchIncident = (id: string, from: string | null) =>
   request<IncidentResponse>(urlOf(`/v1/incidents/${encodeURIComponent(id)}`, from));
-export const fetchIncidentReport = (id: string, from: string | null): Promise<IncidentReportResponse | null> =>
-  requestIfServed(urlOf(`/v1/incidents/${encodeURIComponent(id)}/report`, from));
+export const fetchIncidentReport = (id: string, from: string | null): Promise<IncidentReportResponse> =>
+  request(urlOf(`/v1/incidents/${encodeURIComponent(id)}/report`, from));
 export const addIncidentNote = (id: string, text: string, from: string | null): Promise<unknown> =>
   request(urlOf(`/v1/incidents/${encodeURIComponent(id)}/notes`, from, { text }), 'POST');
 export const withdrawIncidentNote = (id: string, note: string, from: string | null): Promise<unknown> =>

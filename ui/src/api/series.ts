@@ -2,7 +2,7 @@
 import type { SeriesListResponse, SeriesResponse } from '@starling/contract';
 import { type GatewayApiError, isNotFound, request, urlOf } from './rest.js';
 
-/** Resolves to null if the node is too old to have the route. An empty field is left out. */
+/** Resolves to null if the node runs with telemetry only. An empty field is left out. */
 function ask<Answer>(path: string, from: string | null, fields: Record<string, string>): Promise<Answer | null> {
   const given = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== ''));
   return request<Answer>(urlOf(path, from, given)).catch((error: unknown) => {

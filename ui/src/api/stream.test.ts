@@ -64,7 +64,7 @@ afterEach(() => {
 });
 
 it('connects to the chosen target', () => {
-  expect(last().url.href).toBe('wss://page.test/v1/stream?target=node+3&deprecated=false');
+  expect(last().url.href).toBe('wss://page.test/v1/stream?target=node+3');
   expect(states).toEqual(['connecting']);
 });
 
@@ -74,7 +74,7 @@ it('stays below the path prefix of the page, and reports a connection that did n
     message: () => null,
     state: (state) => states.push(state),
   });
-  expect(last().url.href).toBe('ws://page.test/network/v1/stream?deprecated=false');
+  expect(last().url.href).toBe('ws://page.test/network/v1/stream');
   last().close();
   expect(states.at(-1)).toBe('refused');
 });

@@ -1,7 +1,7 @@
 /** The WebSocket to the gateway. Reconnects after a lost connection, and resumes where the last one ended. */
 import { paths, type StreamMessage } from '@starling/contract';
 import type { StreamState } from '../domain/connection-status.js';
-import { streamKeyField, streamSecretField, urlOf, withoutDeprecated } from './rest.js';
+import { streamKeyField, streamSecretField, urlOf } from './rest.js';
 import { readMessage } from './stream-message.js';
 
 export interface StreamListener {
@@ -39,7 +39,6 @@ export function openStream(pageUrl: string, from: string | null, listener: Strea
   const connect = () => {
     const url = new URL(
       urlOf(paths.stream, from, {
-        ...withoutDeprecated,
         ...streamKeyField,
         ...streamSecretField(),
         ...(resume !== null && { resume }),

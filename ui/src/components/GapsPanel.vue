@@ -11,7 +11,7 @@ import { usePoll } from '../stores/poll.js';
 const GapList = defineAsyncComponent(() => import('./GapList.vue'));
 
 const page = usePage();
-// A node of an earlier release has no such list.
+// A node with telemetry only has no such list.
 const { answer } = usePoll({
   wanted: () => 'coverage',
   intervalMs: () => 30_000,

@@ -74,7 +74,7 @@ function describeTransports({ attachments, links }: Mesh, view: NetworkView): st
   return [isComplete ? 'All connections use QUIC.' : 'All known connections use QUIC.'];
 }
 
-/** Returns a text such as `QUIC, 12 ms`. A node without an attachment may be too old to say that it uses TCP. */
+/** Returns a text such as `QUIC, 12 ms`. A node without an attachment measures no links, and may use TCP. */
 export function describeLink({ from, to, roundTripSeconds, fault, tcpReason }: MeshLink, mesh: Mesh): string {
   const { number, unit } = formatRoundTrip(roundTripSeconds);
   const quic = mesh.attachments.has(from) && mesh.attachments.has(to) ? 'QUIC, ' : '';

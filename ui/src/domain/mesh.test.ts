@@ -12,7 +12,7 @@ interface Given
   /** The peers of each node that answers the gateway. */
   readonly peers?: Readonly<Record<number, readonly number[]>>;
   readonly fields?: (index: number) => Partial<ShownNode>;
-  /** What each node publishes; null for a node of an old release. */
+  /** What each node publishes; null for a node that measures no links. */
   readonly attachments?: readonly (Partial<Attachment> | null)[];
 }
 
@@ -112,7 +112,7 @@ describe('a place hangs on one machine', () => {
   it.each<[string, string, Given]>([
     ['two machines have ways out', 'aabb', { attachments: outside(1, 1, 1, 1), peers: { 0: [2], 1: [3] } }],
     ['the gateway knows only one of two connections', 'aabb', { attachments: outside(1, 1, 1, 1), peers: { 0: [2] } }],
-    ['an old node publishes nothing', 'aabb', { attachments: outside(1, 1, 2, null) }],
+    ['a node publishes no attachment', 'aabb', { attachments: outside(1, 1, 2, null) }],
     ['the place is a single machine with two ways out', 'aab', { attachments: outside(1, 1, 2) }],
     ['the rest is a single machine', 'abb', { attachments: outside(2, 1, 1), peers: { 0: [1, 2] } }],
   ])('unless %s', (_, letters, given) => {
@@ -134,18 +134,15 @@ describe('the answers about connections', () => {
     ]);
   });
 
-  it('claim nothing about the connections of an old node', () => {
+  it('claim nothing about the connections of a node without an attachment', () => {
     expect(setUp('aa', { attachments: [{}, null] }).answers).toEqual(['All known connections use QUIC.']);
   });
 });
 
-describe('a connection to a node of an old release', () => {
-  it('uses TCP if the new node says so', () => {
+describe('a connection to a node without an attachment', () => {
+  it('uses TCP if its report says so', () => {
     const view = viewOfSnapshot(snapshotOf([nodeOf(0), nodeOf(1)]), 0);
-    const reports = [
-      { id: idOf(1), peers: [peerOf(0, { tcpReason: 'udp-unanswered' })] },
-      { id: idOf(0), peers: [peerOf(1)] },
-    ];
+    const reports = [{ id: idOf(1), peers: [peerOf(0, { tcpReason: 'udp-unanswered' })] }];
     const mesh = meshOf({ view, reports, sides: [], gossiped: null });
     expect(mesh.links.map((link) => describeLink(link, mesh))).toEqual(['TCP (UDP gets no answer), 1 ms']);
   });

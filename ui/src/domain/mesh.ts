@@ -18,7 +18,7 @@ export interface MeshInput {
   readonly view: NetworkView;
   /** The peers of the nodes that the gateway has asked. Nodes do not gossip their peers. */
   readonly reports: readonly { readonly id: string; readonly peers: readonly Peer[] }[];
-  /** What all nodes gossip about their links. Null if the shown node is too old: the loss of each connection then counts. */
+  /** What all nodes gossip about their links. Null if the shown node judges no links: each connection's loss then counts. */
   readonly gossiped: Pick<NetworkResponse, 'nodes' | 'zones' | 'badLinks'> | null;
   readonly sides: NonNullable<Disagreement['sides']>;
   /** The places as they were last shown. A branch whose machines no longer report then keeps its position. */
@@ -144,14 +144,9 @@ function linksOf({ view, reports, gossiped }: MeshInput): MeshLink[] {
       links.set(pairKey(a, b), { ...known, ...facts, ...sortedEnds(a, b) });
   };
   for (const { id, peers } of reports)
-    for (const { id: peer, roundTripSeconds, lossRatio, tcpReason } of peers) {
+    for (const { id: peer, roundTripSeconds, lossRatio, tcpReason = null } of peers) {
       const isLossy = gossiped === null && lossRatio !== null && lossRatio > lossyRatio;
-      // A node before 0.9.0 names no transport, so its report must not erase the reason that the other end gives.
-      add(id, peer, {
-        roundTripSeconds,
-        ...(tcpReason && { tcpReason }),
-        fault: isLossy ? lossFigure(lossRatio) : null,
-      });
+      add(id, peer, { roundTripSeconds, tcpReason, fault: isLossy ? lossFigure(lossRatio) : null });
     }
   for (const link of gossiped?.badLinks ?? []) add(link.from, link.to, { fault: faultFigure(link) });
   return [...links.values()];

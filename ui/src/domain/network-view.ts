@@ -44,7 +44,7 @@ export interface NetworkView {
   /** Ids of the nodes by their numbers in the stream. */
   readonly ids: ReadonlyMap<number, string>;
   readonly peers: readonly Peer[];
-  /** In no order; null if the node is too old to compute findings. */
+  /** In no order; null if the node runs with telemetry only. */
   readonly findings: readonly Finding[] | null;
   /** Number of records that the node has refused since it started, by reason. */
   readonly refused: Readonly<Record<string, number>>;

@@ -71,18 +71,6 @@ it('ignores invalid values and limits their length', () => {
   expect(parseQuery(`?search=${'x'.repeat(1_000)}`).search).toHaveLength(200);
 });
 
-it('the links of earlier releases lead to the pages that have replaced the layers and the graph', () => {
-  expect(parseQuery('?view=graph&layer=dependencies')).toEqual(plain);
-  expect(parseQuery('?layer=gossip').page).toBe('network');
+it('a link to the settings may name an action', () => {
   expect(parseQuery('?page=settings&action=add-check').action).toBe('add-check');
-});
-
-it('a released link to the table of a metric leads to its chart, and a link to the plain table leads to the list', () => {
-  expect(parseQuery('?view=table&metric=queue_length&sort=-metric')).toEqual({
-    ...plain,
-    page: 'metrics',
-    metric: 'queue_length',
-  });
-  expect(parseQuery('?view=table&sort=-age')).toEqual({ ...plain, view: 'list' });
-  expect(parseQuery('?view=table&metric=queue_length&node=db-1')).toMatchObject({ page: null, node: 'db-1' });
 });

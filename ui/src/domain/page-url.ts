@@ -70,15 +70,6 @@ function parsePeriod(text: string): Period | null {
   return fromMs < toMs ? { fromMs, toMs } : null;
 }
 
-function parsePage(text: (name: string) => string): PageName | null {
-  const named = pageNames.find((name) => name === text('page'));
-  if (named !== undefined) return named;
-  // The links of earlier releases showed the gossip alone with `layer=gossip`, and compared a metric in a table.
-  if (text('layer') === 'gossip') return 'network';
-  const isOverview = text('node') + text('incident') + text('service') === '';
-  return isOverview && text('view') === 'table' && text('metric') !== '' ? 'metrics' : null;
-}
-
 function parseChart(
   fields: URLSearchParams,
 ): Pick<PageState, 'metric' | 'by' | 'filter' | 'on' | 'statistic' | 'combine' | 'range' | 'zoom'> {
@@ -102,7 +93,7 @@ export function parseQuery(query: string): PageState {
   const text = (name: string) => fields.get(name)?.slice(0, maxTextLength) ?? '';
   const atMs = Date.parse(text('at'));
   const column = text('sort').replace(/^-/, '');
-  const page = parsePage(text);
+  const page = pageNames.find((name) => name === text('page')) ?? null;
   const actions =
     page === 'settings' ? settingActions : parseIncidentId(text('incident')) === null ? [] : (['acknowledge'] as const);
   return {
@@ -113,7 +104,7 @@ export function parseQuery(query: string): PageState {
     action: [...actions].find((name) => name === text('action')) ?? null,
     service: text('service') || null,
     namespace: /^[a-z0-9-]{1,63}$/.exec(text('namespace'))?.[0] ?? null,
-    view: viewNames.find((name) => name === text('view').replace(/^table$/, page === null ? 'list' : '')) ?? null,
+    view: viewNames.find((name) => name === text('view')) ?? null,
     group: text('group') || null,
     ...parseChart(fields),
     sort: isSortColumn(column)

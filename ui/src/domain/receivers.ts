@@ -1,12 +1,13 @@
 /** Says where the senders of notifications send to, and whether they agree. */
 import { groupBy, listOf, printable } from '@starling/contract';
 
-/** One receiver of one sender. A sender of a release before 0.6.0 has no checksum of the address. */
+/** One receiver of one sender. */
 export interface SenderReceiver {
   readonly sender: string;
   /** Such as `ntfy ntfy.sh`. */
   readonly receiver: string;
   readonly isFailing: boolean;
+  /** Null until the sender's checksum of the address has arrived. */
   readonly checksum: number | null;
 }
 

@@ -36,6 +36,7 @@ const response: SeriesResponse = {
   ],
   rest: null,
   machines: { answered: 1, unanswered: [], notAsked: 0 },
+  incomplete: [],
 };
 const plotOf = (changed: Partial<SeriesResponse>, threshold: number | null = null): ReturnType<typeof plotOfSeries> =>
   plotOfSeries(datedSeries({ ...response, ...changed }, period, period.toMs), '', { threshold, bands: [], ticks: [] });

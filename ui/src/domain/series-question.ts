@@ -43,7 +43,7 @@ export function questionOf(metric: string, fields: Partial<SeriesQuestion> = {})
   return { metric, by: usualGroupingOf(metric), filter: '', node: '', statistic: 'mean', combine: '', ...fields };
 }
 
-/** The address may have the id of a metric, such as `system.disk.io{disk.io.direction="read"}`, as released links do. */
+/** The address may have the id of a metric, such as `system.disk.io{disk.io.direction="read"}`. */
 export function questionOfAddress(
   metricId: string,
   { by, filter, on, statistic, combine }: Partial<ChartAddress>,

@@ -5,7 +5,7 @@ it('the proposed name of a check is free, and has no password', () => {
   expect(proposeCheckName('https://kim:secret@shop.example/health', ['shop.example'])).toBe('shop.example-2');
 });
 
-it('a typed name becomes a name that every release accepts', () => {
+it('a typed name becomes a name that a policy accepts', () => {
   expect([' My photos ', 'Büro (2. OG)', '#1'].map(plainNameOf)).toEqual(['My-photos', 'Büro-2.-OG', '1']);
 });
 

@@ -12,7 +12,7 @@ export function checkUrlsOf(typed: string): string[] {
   return (isPlain ? ['http', 'https'] : ['https', 'http']).map((scheme) => `${scheme}://${text}`);
 }
 
-/** Turns `My photos` into `My-photos`, because nodes of earlier releases reject a space in the name of a check or a rule. */
+/** Turns `My photos` into `My-photos`, because the name of a check or a rule may contain no space. */
 export function plainNameOf(typed: string): string {
   const words = typed.normalize().match(/[\p{L}\p{N}._-]+/gu) ?? [];
   return words.join('-').replace(/^[._-]+/, '');

@@ -12,7 +12,7 @@ export function isAboutService({ cause, evidence }: Finding): boolean {
   return evidence['check'] !== undefined || kindOf(cause).class === 'service';
 }
 
-/** The answer is null for the past, and for a node of a release without checks. */
+/** The answer is null for the past, and for a node with telemetry only. */
 export function useChecks(): Poll<ChecksResponse | null> {
   const network = useNetwork();
   const page = usePage();

@@ -10,7 +10,7 @@ import { usePoll } from './poll.js';
 export const emptyGraph: Graph = { subjects: [], edges: [] };
 
 /**
- * The graph is null until the first answer. It is empty for the past, and for a node of a release without a graph.
+ * The graph is null until the first answer. It is empty for the past, and for a node with telemetry only.
  * @param node limits the graph to what this machine needs, and to what needs this machine
  */
 export function useGraph(node?: string): ComputedRef<Graph | null> {

@@ -13,7 +13,7 @@ import { usePoll } from './poll.js';
 export interface ShownIncidents {
   /** Oldest first. Without a log, these are only the present findings. */
   readonly incidents: ComputedRef<readonly DatedIncident[]>;
-  /** True if the node has no incident log, because its release is too old. */
+  /** True if the node has no incident log, because it runs with telemetry only. */
   readonly isUnsupported: ComputedRef<boolean>;
 }
 
@@ -69,19 +69,17 @@ export function useEvents(
     wanted: () => (newest.value === null ? null : `${newest.value.session} ${nodeCount.value}`),
     intervalMs: () => intervalMs,
     request: async () => {
-      const { asOf, events, hasAll } = await fetchEvents(page.from);
+      const { asOf, events } = await fetchEvents(page.from);
       // Negative keys differ from the keys of the stream's events.
       const empty = { events: [], nextKey: -maxEvents };
       const readAtMs = pageTimeMs();
       const past = withEvents(empty, events.filter(isEvent).slice(-maxEvents), asOf, readAtMs).events;
-      return { past, until: asOf.time, readAtMs, hasAll };
+      return { past, until: asOf.time, readAtMs };
     },
   });
   return computed(() => {
-    const { past = [], until = '', readAtMs = 0, hasAll = false } = answer.value ?? {};
+    const { past = [], until = '', readAtMs = 0 } = answer.value ?? {};
     const streamed = timeline.value.events;
-    // The list of an earlier release lacks some kinds of events, so it only covers the time before the stream begins.
-    if (!hasAll) return [...past.filter(({ event }) => event.time < (streamed[0]?.event.time ?? until)), ...streamed];
     // The page clock recognizes a later event even if the node's clock was set back.
     return [...past, ...streamed.filter(({ event, atMs }) => event.time > until || atMs > readAtMs)];
   });

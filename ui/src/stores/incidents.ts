@@ -1,12 +1,6 @@
 /** The incidents of the node whose view is shown. */
-import {
-  apiRoutes,
-  compileValidator,
-  type IncidentsResponse,
-  wholeIncidentsOf,
-  type WholeIncidentsResponse,
-} from '@starling/contract';
-import { fetchIncidents, fetchWholeIncidents, GatewayApiError, isNotFound } from '../api/rest.js';
+import { apiRoutes, compileValidator, type IncidentsResponse, type WholeIncidentsResponse } from '@starling/contract';
+import { fetchWholeIncidents, GatewayApiError } from '../api/rest.js';
 import { pageTimeOf } from '../domain/timeline.js';
 import { pageTimeMs } from './clock.js';
 import { useNetwork } from './network.js';
@@ -28,22 +22,8 @@ export function useIncidentList(intervalMs = listIntervalMs): Poll<Dated<WholeIn
     // A finding that begins or ends changes the list.
     wanted: () => String(Math.min(network.presentFindings.value.length, 20)),
     intervalMs: () => intervalMs,
-    request: async () => dated((await fetchWholeIncidents(page.from)) ?? (await fetchAndJoin(page.from)), isList),
+    request: async () => dated(await fetchWholeIncidents(page.from), isList),
   });
-}
-
-/** A node of an earlier release lists only findings, which are joined here as a newer node would join them. */
-async function fetchAndJoin(from: string | null): Promise<WholeIncidentsResponse> {
-  const { asOf, incidents } = await fetchIncidents(from).catch(explain('keeps no incidents'));
-  return { asOf, incidents: wholeIncidentsOf(incidents) };
-}
-
-/** Rewords the answer 404, which a node of a release without incidents also gives. */
-export function explain(lack: string): (error: unknown) => never {
-  return (error) => {
-    if (!isNotFound(error)) throw error;
-    throw new GatewayApiError(`This node ${lack}. Choose another node in the top bar. Incidents need Starling 0.2.0.`);
-  };
 }
 
 /** @throws GatewayApiError */

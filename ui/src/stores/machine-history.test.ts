@@ -16,7 +16,7 @@ let history: ReturnType<typeof useMachineHistory>;
 /** The first request fails, because the gateway does not answer yet. */
 async function open(): Promise<void> {
   const window = () => ({ spanMs: 900_000, endMs: null });
-  rig = new NetworkRig('', null, () => (history = useMachineHistory(idOf(0), window, () => ['a', 'b'])));
+  rig = new NetworkRig('', null, () => (history = useMachineHistory(idOf(0), window)));
   rig.receive(JSON.stringify(snapshot));
   await vi.advanceTimersByTimeAsync(0);
   rig.asked.length = 0;
@@ -34,11 +34,14 @@ it('says why it has no history, tries again, and gets all metrics with one reque
   await expect.poll(() => [requests(), metrics(), history.error.value]).toEqual([[addressOf('*')], ['a'], null]);
 });
 
-it('asks an older node for each metric, and leaves out those without a history', async () => {
+it('a machine without a history has empty charts, and gets its first values with the next request', async () => {
   await open();
-  rig.answers.set(addressOf('*'), unknown()).set(addressOf('a'), unknown()).set(addressOf('b'), answerOf('b'));
+  rig.answers.set(addressOf('*'), unknown());
   await vi.advanceTimersByTimeAsync(5_000);
-  await expect.poll(() => [requests(), metrics()]).toEqual([['*', 'a', 'b'].map(addressOf), ['b']]);
+  await expect.poll(() => [metrics(), history.error.value]).toEqual([[], null]);
+  rig.answers.set(addressOf('*'), answerOf('a'));
+  await vi.advanceTimersByTimeAsync(5_000);
+  await expect.poll(() => [requests(), metrics()]).toEqual([['*', '*'].map(addressOf), ['a']]);
 });
 
 it('requests nothing while the page is hidden', async () => {

@@ -21,8 +21,6 @@ export interface MachineHistory {
   readonly metrics: ReadonlyMap<string, MetricInfo>;
 }
 
-/** Requests to a node that is too old to answer for all metrics at once. */
-const maxSingleRequests = 24;
 /** An answer about the past does not change. */
 const pastIntervalMs = 3_600_000;
 
@@ -43,49 +41,28 @@ function intervalOf({ newest }: Network, { metrics }: HistoryResponse, id: strin
   return 1_000 * (newest.value?.sampleIntervalSeconds ?? 1) * (metrics[id]?.slow === true ? 10 : 1);
 }
 
-/** @param drawn the ids of the metrics that have a chart */
-export function useMachineHistory(
-  nodeId: string,
-  window: () => HistoryWindow,
-  drawn: () => readonly string[],
-): Poll<MachineHistory> {
+export function useMachineHistory(nodeId: string, window: () => HistoryWindow): Poll<MachineHistory> {
   const network = useNetwork();
   const page = usePage();
-  /** The session of a node that does not understand `*`. */
-  let oldSession: string | undefined;
-
-  const fetchAll = async (ages: [number, number]): Promise<HistoryResponse[]> => {
-    const fetchOne = (metric: string): Promise<HistoryResponse[]> =>
-      fetchHistory(nodeId, page.from, metric, ...ages).then(
-        (answer) => [answer],
-        (error: unknown) => (isNotFound(error) ? [] : Promise.reject(error as Error)),
-      );
-    const session = network.newest.value?.session;
-    const all = session === oldSession ? [] : await fetchOne('*');
-    if (all.length > 0) return all;
-    oldSession = session;
-    return (await Promise.all(drawn().slice(0, maxSingleRequests).map(fetchOne))).flat();
-  };
-
   return usePoll({
     wanted: () => JSON.stringify(window()),
-    intervalMs: (count) => {
-      // The metrics of the machine may not have been known for the first request.
-      if (count === 1 && oldSession !== undefined) return 500;
-      return window().endMs === null ? Math.min(60_000, Math.max(5_000, window().spanMs / 180)) : pastIntervalMs;
-    },
+    intervalMs: () =>
+      window().endMs === null ? Math.min(60_000, Math.max(5_000, window().spanMs / 180)) : pastIntervalMs,
     request: async () => {
       const ages = agesOf(window());
-      const answers = await fetchAll(ages);
+      // The answer is 404 while the machine has no history.
+      const answer = await fetchHistory(nodeId, page.from, '*', ...ages).catch((error: unknown) =>
+        isNotFound(error) ? null : Promise.reject(error as Error),
+      );
       const nowMs = pageTimeMs();
+      const period = { fromMs: nowMs - ages[0], toMs: nowMs - ages[1] };
+      if (answer === null) return { period, series: new Map(), metrics: new Map() };
       return {
-        period: { fromMs: nowMs - ages[0], toMs: nowMs - ages[1] },
+        period,
         series: new Map(
-          answers.flatMap((answer) =>
-            [...seriesOf(answer, nowMs)].map(([id, one]) => [id, withoutPauses(one, intervalOf(network, answer, id))]),
-          ),
+          [...seriesOf(answer, nowMs)].map(([id, one]) => [id, withoutPauses(one, intervalOf(network, answer, id))]),
         ),
-        metrics: new Map(answers.flatMap(({ metrics }) => Object.entries(metrics))),
+        metrics: new Map(Object.entries(answer.metrics)),
       };
     },
   });

@@ -20,7 +20,7 @@ const trendMetrics = { cpu: 'system.cpu.utilization', memory: 'system.memory.uti
 const trendMs = 3_600_000;
 const intervalMs = 30_000;
 
-/** Both are empty in a large network, for the past, and for a node that is too old to know them. */
+/** Both are empty in a large network and for the past. A node with telemetry only knows no ports. */
 export function useMachineSummaries(): MachineSummaries {
   const network = useNetwork();
   const page = usePage();

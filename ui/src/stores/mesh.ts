@@ -33,7 +33,7 @@ export function useMesh(isShown: () => boolean): ShownMesh {
   const mesh = computed<Mesh | null>((before) => {
     const { value: view } = network.view;
     if (view === null || !isShown()) return null;
-    // Until the first answer, no link is bad. After an error, the node may be too old to judge links.
+    // Until the first answer, no link is bad. A node with telemetry only judges no links, and answers with an error.
     const gossiped = links.error.value === null ? (links.answer.value ?? nothingGossiped) : null;
     const sides = (page.pastMs === null ? network.disagreement.value?.sides : null) ?? [];
     return meshOf({ view, reports: reports.value, gossiped, sides, formerPlaces: before?.places });

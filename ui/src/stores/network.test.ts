@@ -45,10 +45,7 @@ it.each([
   expect(rig.network.entries.value.map(({ text }) => text)).toEqual(texts);
 });
 
-it.each([
-  ['the list of the node, and then the later events of the stream', true, ['listed', 'later']],
-  ['the list of an earlier release, and then the whole stream', undefined, ['listed', 'earlier', 'later']],
-])('the timeline shows %s', async (_, hasAll, texts) => {
+it('the timeline shows the list of the node, and then the later events of the stream', async () => {
   rig = new NetworkRig();
   const message = snapshotOf([nodeOf(0)]);
   const timeOf = (minutesAgo: number) => new Date(Date.parse(message.asOf.time) - minutesAgo * 60_000).toISOString();
@@ -60,10 +57,10 @@ it.each([
     text,
   });
   const asOf = { ...message.asOf, time: timeOf(10) };
-  rig.answers.set('/v1/events?from=24h&all=true', { asOf, events: [eventOf('listed', 60)], hasAll });
+  rig.answers.set('/v1/events?from=24h&all=true', { asOf, events: [eventOf('listed', 60)], hasAll: true });
   rig.receive(JSON.stringify({ ...message, events: [eventOf('earlier', 20), eventOf('later', 0)] }));
   await settled();
-  expect(rig.network.entries.value.map(({ text }) => text).reverse()).toEqual(texts);
+  expect(rig.network.entries.value.map(({ text }) => text).reverse()).toEqual(['listed', 'later']);
 });
 
 it('says that a missing zone is cut off while the gateway sees one of its nodes report', () => {

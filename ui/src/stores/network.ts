@@ -238,10 +238,12 @@ function useShownView({ newest, past, isConnected }: Pick<Network, 'newest' | 'p
   return { view, isLoading, pastError };
 }
 
+export const telemetryOnlyText = 'The shown node runs with telemetry only. Choose another node in the top bar.';
+
 function findingsIn(view: NetworkView | null): Finding[] {
   if (view === null) return [];
   if (view.findings !== null) return sortFindings(view.findings);
-  // A node that is too old to compute findings must not look healthy.
+  // A node with telemetry only computes no findings, and must not make the network look healthy.
   const nodes = [...view.nodes.values()].map((known) =>
     // The stream sends a silent node only once, so compute its current age here.
     known.node.state === 'suspect' ? { ...known.node, ageSeconds: ageSeconds(known, view.readAtMs) } : known.node,

@@ -20,10 +20,10 @@ const laterIntervalMs = 30_000;
 const earlyRequests = 8;
 
 export interface PolicyEditing {
-  /** Undefined for a node that is too old for mutes, and until the node has answered. */
-  readonly mutes: ComputedRef<PolicyResponse['mutes']>;
-  /** Undefined for a node before 0.7.0, and until the node has answered. */
-  readonly rules: ComputedRef<PolicyResponse['rules']>;
+  /** Undefined for a node with telemetry only, and until the node has answered. */
+  readonly mutes: ComputedRef<PolicyResponse['mutes'] | undefined>;
+  /** Undefined for a node with telemetry only, and until the node has answered. */
+  readonly rules: ComputedRef<PolicyResponse['rules'] | undefined>;
   readonly isLoaded: ComputedRef<boolean>;
   /** True if the gateway has a policy editor. Otherwise a person must follow `instructionsOf`. */
   readonly canEdit: ComputedRef<boolean>;
@@ -52,17 +52,10 @@ export function usePolicyEditing(): PolicyEditing {
     request: async () => ({ policy: await fetchPolicy(), session: await fetchSession() }),
   });
   const muteSection = computed(() => muteSectionOf(answer.value?.policy.text ?? null));
-  const installation = computed(() => {
-    const policy = answer.value?.policy;
-    return policy === undefined ? null : (policy.installation ?? (policy.origin === 'helm' ? 'kubernetes' : 'host'));
-  });
-  const place = computed((): PolicyPlace => {
-    const policy = answer.value?.policy ?? {};
-    const origin = policy.origin ?? (policy.source === 'file' ? 'file' : 'operator');
-    return { ...policy, origin, installation: installation.value ?? '' };
-  });
+  // A node with telemetry only refuses the route, so its answer has no field.
+  const place = computed((): PolicyPlace => ({ origin: 'operator', installation: 'host', ...answer.value?.policy }));
   return {
-    installation,
+    installation: computed(() => answer.value && (place.value.installation ?? null)),
     place,
     release: computed(() => answer.value?.session.release),
     mutes: computed(() => answer.value?.policy.mutes),

@@ -6,10 +6,9 @@ import {
   type IncidentInfo,
   type IncidentReportResponse,
 } from '@starling/contract';
-import { reportFromLog } from '@starling/features';
 import { ref } from 'vue';
-import { fetchIncident, fetchIncidentReport } from '../api/rest.js';
-import { type Dated, dated, explain } from './incidents.js';
+import { fetchIncident, fetchIncidentReport, GatewayApiError, isNotFound } from '../api/rest.js';
+import { type Dated, dated } from './incidents.js';
 import { useNetwork } from './network.js';
 import { usePage } from './page.js';
 import { type Poll, usePoll } from './poll.js';
@@ -18,8 +17,6 @@ export interface ShownReport extends Dated<IncidentReportResponse> {
   /** The entries of the incident log, which the buttons and the charts of a machine need. */
   readonly cause: IncidentInfo;
   readonly victims: readonly Finding[];
-  /** False for a node of a release without reports. */
-  readonly takesNotes: boolean;
 }
 
 const intervalMs = 10_000;
@@ -36,18 +33,18 @@ export function useReport(id: string): Poll<ShownReport> & { readonly refresh: (
       `${refreshes.value} ${network.presentFindings.value.filter(({ acknowledged }) => acknowledged).length}`,
     intervalMs: () => intervalMs,
     request: async () => {
-      const logged = dated(
-        await fetchIncident(id, page.from).catch(explain('does not know this incident')),
-        isIncident,
-      );
-      const served = await fetchIncidentReport(id, page.from);
+      const logged = dated(await fetchIncident(id, page.from).catch(explainUnknown), isIncident);
       return {
-        ...dated(served ?? reportFromLog(logged), isReport),
+        ...dated(await fetchIncidentReport(id, page.from), isReport),
         cause: logged.whole?.cause ?? logged.incident,
         victims: logged.whole?.affected.map(({ finding }) => finding) ?? [],
-        takesNotes: served !== null,
       };
     },
   });
   return { ...poll, refresh: () => void refreshes.value++ };
+}
+
+function explainUnknown(error: unknown): never {
+  if (!isNotFound(error)) throw error;
+  throw new GatewayApiError('This node does not know this incident. Choose another node in the top bar.');
 }

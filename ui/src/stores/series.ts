@@ -10,9 +10,6 @@ import { usePage } from './page.js';
 import type { Poll } from './poll.js';
 import { useQuestions } from './questions.js';
 
-export const tooOldText =
-  'The shown node runs with telemetry only, or a release before 0.7.0. Choose another node in the top bar.';
-
 export interface SeriesOptions {
   readonly questions: () => readonly SeriesQuestion[];
   readonly window: () => HistoryWindow;
@@ -24,7 +21,7 @@ export interface SeriesOptions {
 const maxLines = 20;
 const intervalsMs = { busy: 5_000, min: 20_000, max: 120_000, complete: 3_600_000 } as const;
 
-/** The answer has one entry for each question, and none if the shown node is too old to ask. */
+/** The answer has one entry for each question, and none if the shown node runs with telemetry only. */
 export function useSeries({ questions, window, limit, isOnScreen }: SeriesOptions): Poll<readonly DatedSeries[]> {
   const page = usePage();
   return useQuestions<readonly DatedSeries[]>({

@@ -1,7 +1,7 @@
 /** What happened in the span of time that the user has chosen. */
 import { computed, type ComputedRef } from 'vue';
 import { apiRoutes, compileValidator, readSpan, type SummaryResponse } from '@starling/contract';
-import { GatewayApiError, isNotFound, request, urlOf } from '../api/rest.js';
+import { GatewayApiError, request, urlOf } from '../api/rest.js';
 import { useNetwork } from './network.js';
 import { usePage } from './page.js';
 import { usePoll } from './poll.js';
@@ -11,8 +11,8 @@ const intervalMs = 60_000;
 const isSummary = compileValidator(apiRoutes.getSummary.response);
 
 export interface ShownSummary {
-  /** Null until the node has answered for these words. `unsupported` if its release is too old. */
-  readonly summary: ComputedRef<SummaryResponse | 'unsupported' | null>;
+  /** Null until the node has answered for these words. */
+  readonly summary: ComputedRef<SummaryResponse | null>;
   readonly error: ComputedRef<string | null>;
 }
 
@@ -40,19 +40,14 @@ export function useSummary(wordsOf: () => string): ShownSummary {
 }
 
 /** @throws GatewayApiError */
-async function fetchSummary(words: string, target: string | null): Promise<SummaryResponse | 'unsupported'> {
+async function fetchSummary(words: string, target: string | null): Promise<SummaryResponse> {
   const nowMs = Date.now();
   const span = readSpan(words, nowMs);
   if (!span.ok) throw new GatewayApiError(`${span.reason}.`);
   const { fromMs, toMs } = span.value;
   // Without an end, the node's clock decides, which may be behind the browser's clock.
   const query = { from: new Date(fromMs).toISOString(), ...(toMs < nowMs && { to: new Date(toMs).toISOString() }) };
-  try {
-    const summary = await request<SummaryResponse>(urlOf(apiRoutes.getSummary.path, target, query));
-    if (isSummary(summary)) return summary;
-  } catch (error) {
-    if (isNotFound(error)) return 'unsupported';
-    throw error;
-  }
+  const summary = await request<SummaryResponse>(urlOf(apiRoutes.getSummary.path, target, query));
+  if (isSummary(summary)) return summary;
   throw new GatewayApiError('The answer of the node has an unknown format. Reload the page.');
 }

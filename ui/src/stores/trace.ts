@@ -34,8 +34,8 @@ export function useTrace(origin: () => string | null = () => null): ShownTrace {
     wanted: () =>
       page.pastMs === null && !page.isPaused && machineCount.value > 1 ? `${origin()} ${idle.value}` : null,
     intervalMs: (_count, latest) => {
-      if (latest?.response?.state === 'measuring') return measuringIntervalMs;
-      return idle.value || latest?.response?.state !== 'waiting'
+      if (latest?.response.state === 'measuring') return measuringIntervalMs;
+      return idle.value || latest?.response.state !== 'waiting'
         ? unattendedIntervalMs
         : 1_000 * latest.response.intervalSeconds;
     },
@@ -57,7 +57,6 @@ export function useTrace(origin: () => string | null = () => null): ShownTrace {
     if (page.pastMs !== null) return 'The gossip of the past is not recorded.';
     if (trace.value !== null && view !== null)
       return describeTrace(trace.value, nameOf(view, trace.value.origin), machineCount.value);
-    if (answer.value?.response === null) return `${network.fromName.value} needs Starling 0.6.0 to measure the gossip.`;
     if (answer.value?.response.state === 'off') return `${network.fromName.value} is set not to measure the gossip.`;
     return error.value ?? 'Measuring how a record spreads ...';
   });

@@ -44,7 +44,7 @@ function answerWith(shown: ShownNode): void {
   const { nodeId, record, metrics } = question;
   const [newest, ...older] = record.bundles;
   const more = { view: null, certificate: null, equivocated: false, roots: [] };
-  rig.answers.set(`${paths.node(nodeId)}?deprecated=false`, {
+  rig.answers.set(paths.node(nodeId), {
     metrics: Object.fromEntries(metrics),
     node: { ...shown, ...more },
   });
@@ -120,7 +120,7 @@ it('does not verify while disconnected, while the page is hidden, or for past re
 });
 
 it('requests the details of a node again after a reconnection, although the node has no new record', async () => {
-  const address = `${paths.node(question.nodeId)}?deprecated=false`;
+  const address = paths.node(question.nodeId);
   rig.socket().close();
   await vi.advanceTimersByTimeAsync(0);
   expect(rig.asked).not.toContain(address);

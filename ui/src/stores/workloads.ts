@@ -11,7 +11,7 @@ const intervalsMs: Readonly<Record<WorkloadsResponse['state'], number>> = {
   off: 600_000,
 };
 
-/** The answer is null for the past, and for a node of a release without this list. */
+/** The answer is null for the past, and for a node with telemetry only. */
 export function useWorkloads(): Poll<WorkloadsResponse | null> {
   const page = usePage();
   return usePoll<WorkloadsResponse | null>({

@@ -1,7 +1,7 @@
 import type { IncidentInfo, IncidentResponse } from '@starling/contract';
-import { reportFromLog } from '@starling/features';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../test/support/findings.js';
+import { answerOf } from '../../../features/src/past/reports/report.js';
 import { formatIncident, formatIncidentList, incidentsCsv } from './incidents.js';
 
 const asOf = { node: 'a', name: 'a', time: '2026-12-22T16:00:00.000Z' };
@@ -33,7 +33,11 @@ it('the list has the start, the duration and the worst value of each incident, w
   expect(formatIncidentList({ asOf, incidents: [] })).toBe('No incidents in this period.\n');
 });
 
-const describeIncident = (answer: IncidentResponse): string => formatIncident(answer, reportFromLog(answer).report);
+function describeIncident(answer: IncidentResponse): string {
+  const { incident, whole } = answer;
+  const { report } = answerOf(asOf, { cause: whole?.cause ?? incident, victims: whole?.affected ?? [] });
+  return formatIncident(answer, report);
+}
 
 it('one incident has its end and advice, without the control characters that a node may send', () => {
   const text = describeIncident({ asOf, incident: disk, meaning: 'Full.', advice: 'Delete\u001b[2J files.' });

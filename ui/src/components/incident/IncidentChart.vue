@@ -28,11 +28,7 @@ const timeWindow = chartWindowOf(
   props.incident.untilMs,
   pageTimeMs(),
 );
-const history = useMachineHistory(
-  props.node.id,
-  () => timeWindow,
-  () => [metricOf(props.incident.finding)].filter((metric) => metric !== ''),
-);
+const history = useMachineHistory(props.node.id, () => timeWindow);
 const cursorMs = ref<number | null>(null);
 
 const present = computed(() => network.presentFindings.value.find(({ key }) => key === props.incident.finding.key));

@@ -7,7 +7,6 @@ import { hasWords } from '../../domain/incident-text.js';
 import { usePage } from '../../stores/page.js';
 import { useSummary } from '../../stores/summary.js';
 import IncidentFrame from './IncidentFrame.vue';
-import PlainIncidentList from './PlainIncidentList.vue';
 import SummaryRows from './SummaryRows.vue';
 
 const maxRows = 200;
@@ -30,7 +29,7 @@ const hasOnlyIncidents = ref(true);
 /** A gap in the data concerns every namespace. */
 const shown = computed(() => {
   const { namespace } = page;
-  if (summary.value === null || summary.value === 'unsupported') return null;
+  if (summary.value === null) return null;
   const entries = summary.value.entries.filter(
     ({ type, namespaces = [] }) => namespace === null || type === 'gap' || namespaces.includes(namespace),
   );
@@ -79,7 +78,7 @@ const matching = computed(() =>
             <p class="secondary">{{ describeSummarySpan(shown) }}</p>
           </template>
         </div>
-        <p v-if="summary === 'unsupported' || shown?.entries.length" class="controls filters">
+        <p v-if="shown?.entries.length" class="controls filters">
           <input
             v-model="filter"
             type="search"
@@ -87,10 +86,9 @@ const matching = computed(() =>
             aria-label="Filter incidents"
             placeholder="Machine or cause"
           />
-          <label v-if="shown !== null"><input v-model="hasOnlyIncidents" type="checkbox" /> Only incidents</label>
+          <label><input v-model="hasOnlyIncidents" type="checkbox" /> Only incidents</label>
         </p>
-        <PlainIncidentList v-if="summary === 'unsupported'" :filter="filter" :max-rows="maxRows" />
-        <template v-else-if="shown !== null">
+        <template v-if="shown !== null">
           <SummaryRows v-if="matching.length > 0" :entries="matching.slice(0, maxRows)" />
           <p v-else-if="filter !== ''" class="secondary">No incident matches the filter.</p>
           <p v-if="matching.length > maxRows" class="secondary rest">

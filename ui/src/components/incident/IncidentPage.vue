@@ -1,14 +1,13 @@
 <script setup lang="ts">
 /** The report of one incident. The node has built the report, and this page only presents it. */
 import { computed, ref } from 'vue';
-import { rowsOfIncident, type SelectedSeries } from '@starling/contract';
-import { outcomeLabels, reportFromLog, ruleSeriesOf } from '@starling/features';
+import { outcomeLabels, ruleSeriesOf } from '@starling/features';
 import { formatCount, formatDateTime } from '../../domain/format.js';
 import { nameOf } from '../../domain/network-view.js';
 import { isOfProbes } from '../../domain/report-charts.js';
 import { useNetwork } from '../../stores/network.js';
 import { usePage } from '../../stores/page.js';
-import { type ShownReport, useReport } from '../../stores/report.js';
+import { useReport } from '../../stores/report.js';
 import AcknowledgeButton from '../AcknowledgeButton.vue';
 import MuteButton from '../policy/MuteButton.vue';
 import SilenceNote from '../SilenceNote.vue';
@@ -31,11 +30,6 @@ const page = usePage();
 const isWritingNote = ref(false);
 const { answer, error, refresh } = useReport(props.id);
 
-/** A node up to release 0.7.0 selects no series, so the node's function runs here. */
-function seriesOf({ report, asOf, cause }: ShownReport): SelectedSeries[] {
-  return report.series ?? reportFromLog({ asOf, incident: cause }).report.series ?? [];
-}
-
 const shown = computed(() => {
   if (answer.value === null) return null;
   const { report, cause, pageMsOf, asOf } = answer.value;
@@ -56,10 +50,6 @@ const shown = computed(() => {
   const machine = needsHistory && finding.subject.nodes.length === 1 ? nodes[0] : undefined;
   return {
     ...answer.value,
-    // A node up to release 0.6.0 sends no rows.
-    rows:
-      report.overview ??
-      rowsOfIncident([finding], { title: report.title ?? report.headline, firstCommand: report.firstCommand }),
     nowMs: pageMsOf(asOf.time),
     status: isOpen
       ? { label: report.severity === 'critical' ? 'Critical' : 'Warning', tone: report.severity }
@@ -73,7 +63,6 @@ const shown = computed(() => {
     nodes,
     machine,
     charts: machine === undefined ? kept : [],
-    series: seriesOf(answer.value),
     isOfRule,
     ticks: report.events.flatMap(({ type, time, text }) => (type === 'change' ? { atMs: pageMsOf(time), text } : [])),
     dated: { ...cause, fromMs: pageMsOf(cause.start), untilMs: cause.end === null ? null : pageMsOf(cause.end) },
@@ -82,12 +71,7 @@ const shown = computed(() => {
 </script>
 
 <template>
-  <IncidentFrame
-    :title="shown?.report.title ?? shown?.report.headline ?? 'Incident'"
-    :error="error"
-    :is-loading="shown === null"
-    is-report
-  >
+  <IncidentFrame :title="shown?.report.title ?? 'Incident'" :error="error" :is-loading="shown === null" is-report>
     <template v-if="shown !== null" #summary>
       <div class="summary">
         <p class="facts">
@@ -103,7 +87,7 @@ const shown = computed(() => {
           <span v-if="shown.nodes.length > maxNames">and {{ formatCount(shown.nodes.length - maxNames) }} more</span>
           <SilenceNote v-if="shown.current" :findings="[shown.current]" />
         </p>
-        <p data-testid="overview"><RowLines :rows="shown.rows.filter(({ type }) => type !== 'run')" /></p>
+        <p data-testid="overview"><RowLines :rows="shown.report.overview.filter(({ type }) => type !== 'run')" /></p>
       </div>
       <div class="buttons">
         <AcknowledgeButton
@@ -111,7 +95,7 @@ const shown = computed(() => {
           :causes="[shown.current]"
         />
         <CopyMarkdown :is-primary="!shown.current" :markdown="shown.markdown" />
-        <button v-if="shown.takesNotes" type="button" class="button" @click="isWritingNote = true">Add a note</button>
+        <button type="button" class="button" @click="isWritingNote = true">Add a note</button>
         <MuteButton :cause="shown.current ?? shown.cause.finding" :victims="shown.victims" />
         <NoteDialog v-if="isWritingNote" :incident="id" @added="refresh" @close="isWritingNote = false" />
       </div>
@@ -128,12 +112,12 @@ const shown = computed(() => {
         v-if="shown.isOfRule"
         :key="`rule ${shown.cause.outcome}`"
         :incident="shown.dated"
-        :series="shown.series"
+        :series="shown.report.series"
         :ticks="shown.ticks"
       />
       <ReportFindings
         :report="shown.report"
-        :commands="shown.rows.filter(({ type }) => type === 'run')"
+        :commands="shown.report.overview.filter(({ type }) => type === 'run')"
         :page-ms-of="shown.pageMsOf"
         @changed="refresh"
       />
@@ -155,7 +139,7 @@ const shown = computed(() => {
         v-if="!shown.isOfRule"
         :key="`series ${shown.cause.outcome}`"
         :incident="shown.dated"
-        :series="shown.series"
+        :series="shown.report.series"
         :ticks="shown.ticks"
       />
     </div>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /**
- * One chart of a machine. The replicated history draws it at once, and also for a machine that is gone or runs an earlier
- * release. Beyond the last 15 minutes, the machine's own series replace that history, because they are finer and complete.
+ * One chart of a machine. The replicated history draws it at once, and also for a machine that is gone or keeps no
+ * series. Beyond the last 15 minutes, the machine's own series replace that history, because they are finer and complete.
  */
 import { computed, useTemplateRef } from 'vue';
 import { ageSuffix, describeMissingMachines, type MetricInfo, printable } from '@starling/contract';
@@ -46,7 +46,7 @@ const content = computed(() => {
   const own = seriesOfChart(props.chart, props.definitions, answer.value ?? []);
   return contentOf(props.chart, { ...props.facts, series: new Map([...props.facts.series, ...own]) });
 });
-/** An earlier release is no news on each chart of its machine. */
+/** A machine with telemetry only keeps no series, which is no news on each of its charts. */
 const missing = computed(() => {
   const sentences = (answer.value ?? []).flatMap(({ response: { machines } }) =>
     machines.unanswered[0]?.reason === 'old-release' ? [] : describeMissingMachines(machines),

@@ -61,11 +61,7 @@ const cursorMs = ref<number | null>(null);
 const isRunning = computed(() => endedMs.value === null);
 const mayAsk = computed(() => isRunning.value && isBeyondSamples(timeWindow.value));
 
-const history = useMachineHistory(
-  nodeId,
-  () => timeWindow.value,
-  () => charts.value.flatMap(({ lines }) => lines.map(({ metric }) => metric)),
-);
+const history = useMachineHistory(nodeId, () => timeWindow.value);
 const changes = useMachineChanges(nodeId);
 
 /** Details, findings and incidents are new objects every second. The charts are drawn again only when this changes. */

@@ -69,9 +69,6 @@ async function add(): Promise<void> {
       <button type="submit" class="button">Silence</button>
       <button type="button" class="button" @click="isOpen = false">Close</button>
     </form>
-    <p v-if="answer !== null && answer.oldSenders.length > 0" class="suspect">
-      Too old to obey silences, and still sending: {{ answer.oldSenders.join(', ') }}
-    </p>
     <p v-if="error !== ''" role="alert" class="failed">{{ error }}</p>
   </section>
 </template>

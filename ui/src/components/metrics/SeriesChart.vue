@@ -19,7 +19,8 @@ import type { Period } from '../../domain/view-history.js';
 import { pageTimeMs } from '../../stores/clock.js';
 import type { HistoryWindow } from '../../stores/machine-history.js';
 import { usePage } from '../../stores/page.js';
-import { tooOldText, useSeries } from '../../stores/series.js';
+import { telemetryOnlyText } from '../../stores/network.js';
+import { useSeries } from '../../stores/series.js';
 import ChangeList from '../machine/ChangeList.vue';
 import ChartCard from '../machine/ChartCard.vue';
 import LegendTable from './LegendTable.vue';
@@ -77,7 +78,7 @@ const isAbsent = computed(
 );
 const emptyText = computed(() => {
   if (answer.value === null) return error.value ?? 'Asking the machines ...';
-  if (dated.value === null) return tooOldText;
+  if (dated.value === null) return telemetryOnlyText;
   return missing.value.length > 0 ? 'No values are known for this period.' : 'No values were measured in this period.';
 });
 

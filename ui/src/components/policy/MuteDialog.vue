@@ -58,9 +58,6 @@ const mute = computed(() =>
       <strong>{{ printable(describeFinding(cause)) }}</strong>
     </p>
     <p class="secondary">It stays visible. If it breaks something else, such as a check, you still get that message.</p>
-    <p v-if="editing.muteSection.value === 'x-mutes'" class="secondary">
-      Machines with a release before 0.5.0 ignore a mute.
-    </p>
     <fieldset v-if="choices.length > 0">
       <legend>Mute more than this incident</legend>
       <label v-for="[key, text] in choices" :key="key" class="choice">

@@ -3,6 +3,7 @@
 import { computed, onMounted, ref, useTemplateRef } from 'vue';
 import { isAddition, linesOfEdit, type PolicyEdit } from '@starling/contract';
 import { useClipboard } from '@vueuse/core';
+import { telemetryOnlyText } from '../../stores/network.js';
 import type { PolicyEditing } from '../../stores/policy.js';
 
 const props = defineProps<{
@@ -19,7 +20,7 @@ const { copy, copied } = useClipboard({ legacy: true });
 const state = ref<'open' | 'sending' | 'done'>('open');
 const sendError = ref('');
 
-const isTooOld = computed(() => props.edit.action.endsWith('mute') && props.editing.mutes.value === undefined);
+const isRefused = computed(() => props.edit.action.endsWith('mute') && props.editing.mutes.value === undefined);
 const shown = computed(() => {
   const { edit, editing } = props;
   if (!editing.canEdit.value) return editing.instructionsOf(edit);
@@ -53,7 +54,7 @@ async function submit(): Promise<void> {
         <template v-if="state !== 'done'">
           <slot />
           <p v-if="!editing.isLoaded.value" class="secondary">{{ editing.error.value ?? 'Loading ...' }}</p>
-          <p v-else-if="isTooOld" class="failed">This needs Starling 0.5.0. Choose another machine in the top bar.</p>
+          <p v-else-if="isRefused" class="failed">{{ telemetryOnlyText }}</p>
           <div v-else>
             <p class="secondary">{{ shown.lead }}</p>
             <code class="command" data-testid="policy-change">{{ shown.text }}</code>
@@ -63,7 +64,7 @@ async function submit(): Promise<void> {
         <p v-if="sendError !== ''" role="alert" class="failed">{{ sendError }}</p>
         <p class="actions">
           <button
-            v-if="state !== 'done' && editing.isLoaded.value && !isTooOld"
+            v-if="state !== 'done' && editing.isLoaded.value && !isRefused"
             type="submit"
             class="button"
             :disabled="state === 'sending'"

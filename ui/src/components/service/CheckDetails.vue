@@ -32,7 +32,7 @@ const periods = computed(() => {
     <p v-if="error !== null" role="status">Not up to date: {{ error }}</p>
     <p>
       <CheckIcon :check="check" :is-stale="error !== null" /> <strong>{{ check.name }}</strong> {{ check.summary
-      }}<template v-if="check.since !== null && (check.verdict ?? check.state) !== 'up'">
+      }}<template v-if="check.since !== null && check.verdict !== 'up'">
         since {{ formatSince(Date.parse(check.since), nowMs) }}</template
       ><template v-if="check.reason !== null">: {{ check.reason }}</template>
     </p>

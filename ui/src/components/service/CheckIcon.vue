@@ -8,6 +8,6 @@ defineProps<{ check: CheckInfo; isStale: boolean }>();
 
 <template>
   <SeverityIcon v-if="check.verdict === 'starting'" severity="info" />
-  <SeverityIcon v-else-if="(check.verdict ?? check.state) === 'up' && !isStale" severity="good" />
+  <SeverityIcon v-else-if="check.verdict === 'up' && !isStale" severity="good" />
   <SeverityIcon v-else :severity="check.state === 'down' ? 'critical' : 'warning'" />
 </template>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The uptime of a check in each calendar month. A node of an earlier release does not count by months. */
+/** The uptime of a check in each calendar month. */
 import { computed } from 'vue';
 import { formatRoundSpan } from '@starling/contract';
 import { fetchCheck } from '../../api/rest.js';

@@ -14,7 +14,6 @@ import {
   groupBy,
   type IncidentReport,
   type IncidentReportResponse,
-  type IncidentResponse,
   isRatio,
   joinIncident,
   listOf,
@@ -54,15 +53,6 @@ const monthMs = 30 * 86_400_000;
 export function answerOf(asOf: IncidentReportResponse['asOf'], facts: ReportFacts): IncidentReportResponse {
   const report = reportOf(facts);
   return { asOf, report, markdown: markdownOf(report, asOf) };
-}
-
-/** Returns as much of a report as the route `getIncident` allows, for a node of a release without reports. */
-export function reportFromLog({
-  asOf,
-  incident,
-  whole,
-}: Pick<IncidentResponse, 'asOf' | 'incident' | 'whole'>): IncidentReportResponse {
-  return answerOf(asOf, { cause: whole?.cause ?? incident, victims: whole?.affected ?? [] });
 }
 
 function reportOf(facts: ReportFacts): IncidentReport {
