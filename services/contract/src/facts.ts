@@ -25,7 +25,7 @@ export interface Facts {
   readonly badRequests?: number;
   /** The sites that a router counts together, separated by commas. A single site is in `check`. */
   readonly countedSites?: string;
-  /** The names that release 0.5.0 gave to the entrance, separated by spaces. */
+  /** The entrance's names in a policy that was signed with release 0.5.0, separated by spaces. */
   readonly formerNames?: string;
   readonly url?: string;
   /** What has declared an entrance, such as an Ingress. */

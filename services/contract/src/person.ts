@@ -1,4 +1,4 @@
-/** The person behind a request. The name travels in a header, which older gateways and nodes ignore. */
+/** The person behind a request. The name travels in a header. */
 import type { FromSchema } from 'json-schema-to-ts';
 import { object } from './object-schema.js';
 import { printable } from './printable.js';

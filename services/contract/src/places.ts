@@ -1,12 +1,12 @@
 /**
  * A place is a named group of machines that can be lost at once: a Kubernetes cluster or a zone. A node names its places
- * by its labels, so nodes of every release can publish and relay the names.
+ * by its labels.
  */
 import { describeZone, zoneOf } from './zones.js';
 
 type Labels = Readonly<Record<string, string>>;
 
-/** The label that the chart's value `clusterName` sets. Released fields named `cluster` mean the Starling network. */
+/** The label that the chart's value `clusterName` sets. Fields named `cluster` mean the Starling network. */
 export const kubernetesClusterLabel = 'k8s.cluster.name';
 
 export interface Place {

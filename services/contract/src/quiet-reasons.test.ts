@@ -19,7 +19,7 @@ it('a wait is left out if no message will follow it', () => {
   expect(labelsOf(noteOf('just-started', 'entrances-only-shown'))).toEqual(['entrances only shown']);
 });
 
-it('a note of an earlier release has no reason, and the reason of a later release stays text', () => {
+it('a note that an earlier release has stored has no reason, and the reason of a later release stays text', () => {
   expect(labelsOf({ isQuiet: true })).toEqual([]);
   const [reason] = explainQuiet([noteOf('new\u001b[2J')]);
   expect(reason?.sentence).toMatch(/^A later release gives the reason "new.*"\.$/);

@@ -291,8 +291,9 @@ export function describeQuietReason({ label, sentence }: ShownQuietReason): stri
 }
 
 /**
- * Returns why the findings of an incident send no message. The list is empty if any finding alerts, or if an earlier
- * release has computed the findings. Waits are left out beside a lasting reason, because no message follows such a wait.
+ * Returns why the findings of an incident send no message. The list is empty if any finding alerts, or if the findings
+ * come from an incidents.json of release 0.6.0 or earlier. Waits are left out beside a lasting reason, because no message
+ * follows such a wait.
  */
 export function explainQuiet(findings: readonly Pick<Finding, 'isQuiet' | 'quietReasons'>[]): ShownQuietReason[] {
   if (!findings.every(({ isQuiet }) => isQuiet === true)) return [];

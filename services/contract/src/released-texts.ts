@@ -1,15 +1,15 @@
 /**
- * Reads the texts of Starling that released fields carry without their parts. Each function says why no typed field can do
- * its job. The texts in records have their reader in the features (records/earlier-texts.ts).
+ * Reads the texts of Starling that fields of the API and of stored files carry without their parts. Each function says why
+ * no typed field can do its job. The texts in records have their reader in the features (records/earlier-texts.ts).
  */
 import type { Finding } from './types.js';
 
-/** Puts the subject before a text, unless the text has it. A finding of an earlier release has no statement that says so. */
+/** Puts the subject before a text, unless the text has it. An old finding in incidents.json has no statement that says so. */
 export function withSubject({ node, name }: Pick<Finding, 'node' | 'name'>, text: string, subject = name): string {
   return node === '' && text.startsWith(`${name} `) ? text : `${subject}: ${text}`;
 }
 
-/** Returns the names in a line of `describeAffected`. A message that release 0.7.0 has queued has only that line. */
+/** Returns the names in a line of `describeAffected`. A message in a notifications.json of 0.7.0 has only that line. */
 export function namesInAffectedLine(line: string): string[] {
   return line.split(/[:,.] | and (?:\S+ more)?/);
 }

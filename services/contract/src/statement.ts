@@ -9,8 +9,8 @@
  *     past       shop was down: HTTP status 502
  *     end        shop works again after 10 min. From 14:20 UTC, it was down: HTTP status 502
  *
- * A user's rule, a node of release 0.5.0 or earlier, and an incident that such a node has stored have no statement. They
- * are shown as `name: text`.
+ * A user's rule has no statement, nor has a finding in an incidents.json of release 0.5.0 or earlier. Both are shown as
+ * `name: text`.
  */
 import { withSubject } from './released-texts.js';
 import type { Finding } from './types.js';

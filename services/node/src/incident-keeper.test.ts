@@ -220,7 +220,7 @@ it('a condition keeps its start and its events keep their age while the clocks o
   };
   const yearMs = 365 * 86_400_000;
   expect(sinceAfter(-yearMs, startMs - yearMs)).toEqual([0]);
-  // A node of an earlier release keeps the start that its wrong clock gave.
+  // The record may still have the start that the wrong clock gave.
   expect([sinceAfter(0, startMs - yearMs), sinceAfter(-2 * yearMs, startMs - yearMs)]).toEqual([[0], [0]]);
 
   apply({ type: 'views-compared', agreeing: 1, total: 1, views: 1 } as never);

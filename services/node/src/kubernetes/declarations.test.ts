@@ -32,7 +32,7 @@ function overTheWire(reports: readonly WorkloadReport[]): readonly WorkloadRepor
   return workloadsKind.decode(workloadsKind.encode({ scope: 'a', isNotifying: true, reports }))?.reports ?? [];
 }
 
-/** Returns the reports as a watcher of release 0.6.0 publishes them. */
+/** Returns the reports as a nodes.json of release 0.6.0 has them. */
 const withoutFacts = (reports: readonly WorkloadReport[]): WorkloadReport[] =>
   reports.map(({ facts: _, ...rest }) => rest);
 
@@ -86,7 +86,7 @@ function rolloutOf(before: Partial<V1Container>, after: Partial<V1Container>): r
   return overTheWire(new DeclaredChanges().ofWorkload(workloadOf(undefined, before), workloadOf('helm', after), 0, 0));
 }
 
-it('a long image stays whole in the facts and in the message, and earlier nodes get their cut text', () => {
+it('a long image stays whole in the facts and in the message, and is cut in the reason', () => {
   const from = 'registry.example.com/shop/checkout-api:2026.12.30-4f608e4';
   const to = `registry.example.com/shop/checkout-api:2026.12.31-9a1b2c3@sha256:${'ab'.repeat(32)}`;
   const reports = rolloutOf({ name: 'checkout-api', image: from }, { name: 'checkout-api', image: to });

@@ -48,7 +48,7 @@ it('a Service follows its EndpointSlices, and is unknown until they have been li
   await expect.poll(() => watch.service('shop/db')?.exists).toBe(false);
 });
 
-it('a role of release 0.4.0, which may list EndpointSlices but not watch them, still sees a Service change', async () => {
+it('a role that may list EndpointSlices, but not watch them, still sees a Service change', async () => {
   api.refusal = { to: 'watch', status: 403, message: 'forbidden', path: /endpointslices$/ };
   start();
   await eventually('the Services are known', () => watch.service('shop/db')?.exists === false);

@@ -288,7 +288,7 @@ function findingFamily(texts: Texts, { findings = [], lastKnown = [], nameOf }: 
       ...clusterLabelOf(finding.kubernetesCluster),
       // Prometheus gives the label `namespace` to the scraped pod, so the namespace of the finding needs another name.
       ...(owners?.[0] && { workload_namespace: owners[0].namespace, workload: owners[0].workload ?? '' }),
-      // Only a finding that shares its incident gets these labels, so a lone finding keeps the series of earlier releases.
+      // Only a finding that shares its incident gets these labels.
       ...(finding.incident !== undefined && {
         incident: incidentLabelOf(finding.causeKey ?? finding.key),
         role: finding.role ?? 'cause',
