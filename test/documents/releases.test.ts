@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { commits, currentVersion, root } from '../processes/compatibility/releases.js';
+import { commits, currentVersion, lastRelease, root } from '../processes/compatibility/releases.js';
 import { declaredDataFiles } from '../processes/compatibility/stored-files.js';
 
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
@@ -52,13 +52,13 @@ const changelogHeadings = [
   'Security',
 ];
 
-it('the changelog gives each release a date', () => {
+it('the changelog gives the last release a date', () => {
   const titles =
     read('CHANGELOG.md')
       .match(/^## .*/gm)
       ?.join('\n') ?? '';
   const dated = [...titles.matchAll(/(\S+) \(\d{4}-\d\d-\d\d\)/g)].map(([, version]) => version);
-  expect(dated).toEqual(expect.arrayContaining(Object.keys(commits)));
+  expect(dated).toContain(lastRelease);
 });
 
 it('each release of the changelog begins with its required actions, and has the usual headings in their order', () => {

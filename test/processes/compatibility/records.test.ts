@@ -20,11 +20,12 @@ function vectorsOf(release: Release): (Vector & { readonly release: Release })[]
   return vectors.map((vector) => ({ ...vector, release }));
 }
 
-/** Nodes no longer publish or read the record `check-totals`. A stored bundle may still hold that record. */
-const retiredKind = 53;
+/** Nodes neither publish nor read the record `check-totals`, or the list `ended` of the record `machines`. */
+const isRetired = ({ name, value }: Vector): boolean =>
+  name === 'check-totals' || (name === 'machines' && 'ended' in value);
 const releasedVectors = releasesWith('payloads.json')
   .flatMap(vectorsOf)
-  .filter(({ kind }) => kind !== retiredKind);
+  .filter((vector) => !isRetired(vector));
 
 it.each(releasedVectors)('a $name record of $release keeps its number, its values and its bytes', (vector) => {
   const kind = recordKinds.find(({ number }) => number === vector.kind);
@@ -33,6 +34,14 @@ it.each(releasedVectors)('a $name record of $release keeps its number, its value
   // Today's record may have further fields at its end.
   expect({ value: plain(decoded) }).toMatchObject({ value: vector.value });
   expect(plain(kind?.encode(decoded))).toMatch(new RegExp(`^${vector.payload}`));
+});
+
+it('a stored machines record with the list of ended incidents keeps its machines', () => {
+  const { payload, value } = vectorsOf(lastRelease).find(
+    (vector) => vector.name === 'machines' && isRetired(vector),
+  ) as Vector;
+  const decoded = recordKinds.find(({ name }) => name === 'machines')?.decode(Buffer.from(payload, 'hex'));
+  expect(plain(decoded)).toEqual({ ...value, ended: undefined });
 });
 
 describe.skipIf(skipReason !== '')(`${lastRelease}${skipReason}`, () => {

@@ -148,7 +148,6 @@ async function recordUntilCrash(files: HistoryFiles): Promise<void> {
     predecessor: () => null,
     version: '0.2.0',
     nodeCount: () => 1,
-    oldNodes: () => [],
     publish: () => undefined,
     phase: 0,
   });

@@ -1,6 +1,6 @@
 /**
  * Every entry of `surface.txt` still exists. New entries do not fail the test: `npm run docs` adds them to the file, and never
- * removes one.
+ * removes one. An entry that goes on purpose moves to `removed.txt`, which is emptied at each release.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -41,7 +41,7 @@ import {
 
 const file = join(import.meta.dirname, 'surface.txt');
 const isWriting = process.env['STARLING_WRITE_DOCUMENTS'] === '1';
-const readList = () => readFileSync(file, 'utf8').split('\n').filter(Boolean);
+const readList = (path = file) => readFileSync(path, 'utf8').split('\n').filter(Boolean);
 const chartFile = (name: string) => readFileSync(join(root, 'charts', 'starling', name), 'utf8');
 
 /** Entries that depend on the hardware, on limits of a container, or on chance. The list omits them. */
@@ -200,17 +200,17 @@ it('the list is sorted, has every type of entry, and no other', () => {
   expect([...new Set(list.map((entry) => entry.split(' ')[0]))]).toEqual(Object.keys(parts));
 });
 
-it.skipIf(!isInHistory(lastRelease))(`the list has every entry that it had in ${lastRelease}`, () => {
-  // The list has moved between releases, so its path is looked up.
-  const paths = execFileSync('git', ['ls-tree', '-r', '--name-only', commits[lastRelease], 'test'], {
-    cwd: root,
-    encoding: 'utf8',
-  });
-  const path = `${commits[lastRelease]}:${/^.*\/surface\.txt$/m.exec(paths)?.[0]}`;
-  const released = execFileSync('git', ['show', path], { cwd: root, encoding: 'utf8' }).split('\n');
-  const listed = new Set(readList());
-  expect(released.filter((entry) => entry !== '' && !listed.has(entry))).toEqual([]);
-});
+it.skipIf(!isInHistory(lastRelease))(
+  `the list has every entry that it had in ${lastRelease}, except the entries that were removed on purpose`,
+  () => {
+    const path = `${commits[lastRelease]}:test/processes/compatibility/surface.txt`;
+    const released = execFileSync('git', ['show', path], { cwd: root, encoding: 'utf8' }).split('\n');
+    const listed = new Set(readList());
+    expect(released.filter((entry) => entry !== '' && !listed.has(entry))).toEqual(
+      readList(join(import.meta.dirname, 'removed.txt')),
+    );
+  },
+);
 
 it('the setting and the parameter with which programs of 0.9.0 decline deprecated fields are still accepted', async () => {
   // The second node runs with the setting.
