@@ -5,13 +5,16 @@ import { createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 
 function answer(socket, line) {
-  const child = spawn('stat', ['-f', '-c', '%S %b %f %a %c %d %n', '--', ...JSON.parse(line)], {
-    env: { PATH: '/usr/bin:/bin', LC_ALL: 'C' },
-  });
+  // A path has one character for each byte. Node.js encodes arguments as UTF-8, so a shell reads the bytes, and becomes `stat`.
+  const paths = JSON.parse(line).map((path) => Buffer.from(path, 'latin1').toString('latin1'));
+  const words = paths.map((path) => `'${path.replaceAll("'", "'\\''")}'`);
+  const child = spawn('/bin/sh', { env: { PATH: '/usr/bin:/bin', LC_ALL: 'C' } });
+  child.stdin.on('error', () => socket.destroy());
+  child.stdin.end(`exec stat -f -c '%S %b %f %a %c %d %n' -- ${words.join(' ')}\n`, 'latin1');
   const result = { output: '', errors: '' };
   child.on('error', () => socket.destroy());
-  child.stdout.setEncoding('utf8').on('data', (text) => (result.output += text));
-  child.stderr.setEncoding('utf8').on('data', (text) => (result.errors += text));
+  child.stdout.setEncoding('latin1').on('data', (text) => (result.output += text));
+  child.stderr.setEncoding('latin1').on('data', (text) => (result.errors += text));
   child.on('close', (_code, signal) => socket.end(signal === null ? JSON.stringify(result) : ''));
   socket.on('end', () => child.kill('SIGKILL'));
 }

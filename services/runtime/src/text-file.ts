@@ -1,4 +1,5 @@
 /** Reads text as editors and shells save it: UTF-8 or UTF-16, with or without a byte order mark, with any line ending. */
+import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { TextDecoder } from 'node:util';
@@ -96,4 +97,10 @@ export async function loadTextFile(path: string, maxBytes: number = defaultMaxBy
 function tooLargeError(path: string, maxBytes: number): NodeJS.ErrnoException {
   const error = new Error(`${path} is larger than the limit of ${formatSize(maxBytes)}. Is it the right file?`);
   return Object.assign(error, { code: 'EFBIG', syscall: 'read', path });
+}
+
+/** Returns bytes as a person can read them. If the bytes are not UTF-8, each byte above ASCII is written as in `cass\xe9`. */
+export function showBytes(bytes: Buffer): string {
+  if (isUtf8(bytes)) return bytes.toString();
+  return bytes.toString('latin1').replaceAll(/[\x80-\xff]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16)}`);
 }

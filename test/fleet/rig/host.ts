@@ -14,7 +14,10 @@ export function hostOf(machine: Machine, process: VirtualProcess): Host {
     [{ address, cidr, internal, netmask: '255.255.255.0', family: 'IPv4', mac: '02:00:00:00:00:01' }] as const;
   return {
     system: { type: 'Linux', release: machine.kernel, architecture: 'x86_64', container: null },
-    read: (path, options) => files.read(path).slice(options?.start ?? 0),
+    read: (path, { encoding, start = 0 } = {}) => {
+      const text = files.read(path).slice(start);
+      return encoding === undefined ? text : Buffer.from(text).toString(encoding);
+    },
     readAsync: async (path) => files.read(path),
     loadText: async (path) => files.read(path),
     list: (path) => files.list(path),
@@ -27,7 +30,8 @@ export function hostOf(machine: Machine, process: VirtualProcess): Host {
     inspect: async (path) => files.inspect(path),
     statfs: async (paths) => {
       machine.account();
-      return paths.map((path) => {
+      return paths.map((bytes) => {
+        const path = Buffer.from(bytes, 'latin1').toString();
         const code = files.failures.get(path);
         if (code === 'no-answer') return new NoAnswerError('it does not answer');
         return code === undefined ? spaceOf(machine.mounts.get(path)) : systemError(code);

@@ -1,6 +1,6 @@
 /** Asks file systems for their space, so that a mount that hangs costs only its own values. */
 import { setImmediate } from 'node:timers/promises';
-import type { AskMounts, Machine, Space } from '../../platform/machine/index.js';
+import { type AskMounts, type Machine, type Space, toByteString } from '../../platform/machine/index.js';
 import type { FileSystem } from './mounts.js';
 import { type Outcome, outcomeOfError, Poller, type TimeLimits } from './source.js';
 
@@ -44,7 +44,7 @@ export class MountProber {
   async #askTogether(mountpoints: readonly string[]): Promise<Map<string, Outcome<Space | null>>> {
     if (mountpoints.length === 0) return new Map();
     const { waitMs } = this.#limits;
-    const paths = mountpoints.map((mountpoint) => this.#machine.root + mountpoint);
+    const paths = mountpoints.map((mountpoint) => toByteString(this.#machine.root) + mountpoint);
     const request = new Poller(
       (cancelled) => this.#ask(paths, cancelled),
       { waitMs, deadlineMs: waitMs },
@@ -64,7 +64,7 @@ export class MountProber {
       this.#suspects.get(mountpoint) ??
       new Poller(
         async (cancelled) => {
-          const [answer = null] = await this.#ask([this.#machine.root + mountpoint], cancelled);
+          const [answer = null] = await this.#ask([toByteString(this.#machine.root) + mountpoint], cancelled);
           if (answer instanceof Error) throw answer;
           return answer;
         },

@@ -1,6 +1,6 @@
 /** Which mounts of a machine hold data, and which of them belong to one file system. */
-import { type Mount, parseMounts } from '../../platform/machine/index.js';
-import { parseTypesWithoutDevice, type ReadText } from '../../platform/machine/proc.js';
+import { type Host, type Mount, readRawMounts } from '../../platform/machine/index.js';
+import { parseTypesWithoutDevice } from '../../platform/machine/proc.js';
 
 export interface FileSystem {
   /** `remote`: its space belongs to a server, or to the disks below a FUSE program. */
@@ -26,9 +26,9 @@ const privateMemory =
 const maxMounts = 4;
 const kindsInOrder = ['local', 'memory', 'remote'] as const;
 
-/** Local ones first. */
-export function findFileSystems(read: ReadText): readonly FileSystem[] {
-  const mounts = parseMounts(read('/proc/self/mountinfo'));
+/** Returns the local file systems first. Each mount point is a `ByteString`. */
+export function findFileSystems(read: Host['read']): readonly FileSystem[] {
+  const mounts = readRawMounts(read);
   if (mounts.length === 0)
     return [
       {

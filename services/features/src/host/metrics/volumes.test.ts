@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { statfsSync } from 'node:fs';
+import { mkdirSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { isLinux, linuxSkipReason } from '../../../../../test/support/linux-only.js';
@@ -34,6 +34,10 @@ it.runIf(isLinux)(`measures through the helper, and names a volume by its claim$
       { blocks: statfsSync(machine.root).blocks },
       { message: 'its mount point is not visible to this process' },
     ]);
+
+  const oddPath = `${machine.root}/cass\xe9 '$x`;
+  mkdirSync(Buffer.from(oddPath, 'latin1'));
+  expect(await ask([oddPath], new AbortController().signal)).toMatchObject([{ blocks: statfsSync(machine.root).blocks }]);
 
   const claimOf = (volume: string) => (volume === 'pvc-1' ? 'shop/data-postgres-0' : undefined);
   const telemetry = telemetryAt(machine.root, { mounts: { ask, claimOf } });

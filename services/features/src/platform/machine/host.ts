@@ -13,7 +13,7 @@ export interface Host {
   read(path: string, options?: ReadOptions): string;
   /** Reads a large file, or a file behind which a driver may wait for a lock or a device. */
   readAsync(path: string): Promise<string>;
-  /** Reads a text file that a person wrote, in any common encoding. Rejects with `EFBIG` above `maxBytes` (1 MiB). */
+  /** Reads a text file that a person wrote, as `readTextFile` does. Rejects with `EFBIG` above `maxBytes` (1 MiB). */
   loadText(path: string, maxBytes?: number): Promise<string>;
   list(path: string): readonly string[];
   /** Use this for a directory whose file system may hang. */
@@ -71,7 +71,12 @@ export interface SystemInfo {
   readonly ownAddress?: string;
 }
 
+/** One character for each byte. A path of the kernel has no encoding, so decoding the path could lose its bytes. */
+export type ByteString = string;
+
 export interface ReadOptions {
+  /** With `latin1`, the result is a `ByteString`. The default is UTF-8, in which invalid bytes become U+FFFD. */
+  readonly encoding?: 'latin1';
   /** The offset of the first byte to read. */
   readonly start?: number;
   /** Called with each chunk of the file. The read ends early if this function returns true. */
@@ -128,4 +133,4 @@ export interface Space {
 export type SpaceAnswer = Space | null | Error;
 
 /** Returns one answer for each path. The promise stays pending while a file system hangs, even after the cancellation. */
-export type AskMounts = (paths: readonly string[], cancelled: AbortSignal) => Promise<readonly SpaceAnswer[]>;
+export type AskMounts = (paths: readonly ByteString[], cancelled: AbortSignal) => Promise<readonly SpaceAnswer[]>;

@@ -42,8 +42,9 @@ export class MemoryHost implements Host {
     return openMachine({ host: this, root, clock: this.time, scheduler: this.time.scheduler });
   }
 
-  read(path: string, { start = 0 }: ReadOptions = {}): string {
-    return this.#require(path, this.files.get(path)).slice(start);
+  read(path: string, { encoding, start = 0 }: ReadOptions = {}): string {
+    const text = this.#require(path, this.files.get(path)).slice(start);
+    return encoding === undefined ? text : Buffer.from(text).toString(encoding);
   }
 
   async readAsync(path: string): Promise<string> {

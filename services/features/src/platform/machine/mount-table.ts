@@ -1,4 +1,5 @@
 /** Parses the mounts of a machine (proc_pid_mountinfo(5)) and its /etc/fstab. */
+import type { ByteString, Host } from './host.js';
 
 export interface Mount {
   /** The device number of the file system, as `major:minor`. */
@@ -23,6 +24,15 @@ let lastParsed: { readonly text: string; readonly mounts: readonly Mount[] } = {
 export function parseMounts(text: string): readonly Mount[] {
   if (text !== lastParsed.text) lastParsed = { text, mounts: parseTable(text) };
   return lastParsed.mounts;
+}
+
+/** Reads the mounts for system calls: each path of the result is a `ByteString`. */
+export function readRawMounts(read: Host['read']): readonly Mount[] {
+  return parseMounts(read('/proc/self/mountinfo', { encoding: 'latin1' }));
+}
+
+export function toByteString(text: string): ByteString {
+  return Buffer.from(text).toString('latin1');
 }
 
 function parseTable(text: string): readonly Mount[] {

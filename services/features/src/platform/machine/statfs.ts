@@ -8,20 +8,22 @@ import { readFileSync, type StatsFs, statfsSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
 import { NoAnswerError, reasonOf, Unmeasurable } from './errors.js';
-import type { SpaceAnswer } from './host.js';
+import type { ByteString, SpaceAnswer } from './host.js';
 import { type Mount, parseMounts } from './mount-table.js';
 
 const typesAnsweringFromMemory =
   /^(?:ext[234]|xfs|btrfs|f2fs|vfat|squashfs|erofs|overlay|tmpfs|devtmpfs|ramfs|rootfs)$/;
 /** These types take no lock that a write may hold, so the request needs no thread either. */
 const typesWithoutLocks = /^(?:ext[234]|tmpfs|devtmpfs)$/;
+/** A shell exits with 126 or 127 if it cannot run a program. */
+const firstShellErrorCode = 126;
 
 export function programEnvironment(): NodeJS.ProcessEnv {
   return { PATH: `${process.env['PATH'] ?? '/usr/bin'}:/usr/bin:/bin:/usr/sbin:/sbin`, LC_ALL: 'C' };
 }
 
 /** Resolves when the process has ended, which a kernel may delay even after SIGKILL. */
-export async function askMounts(paths: readonly string[], cancelled: AbortSignal): Promise<readonly SpaceAnswer[]> {
+export async function askMounts(paths: readonly ByteString[], cancelled: AbortSignal): Promise<readonly SpaceAnswer[]> {
   // The collectors that count processes and open files run first, so that they do not count this request's.
   await setImmediate();
   cancelled.throwIfAborted();
@@ -61,7 +63,7 @@ export function typesOfSafeMounts(mounts: readonly Mount[]): ReadonlyMap<string,
 
 function readOwnMounts(): readonly Mount[] {
   try {
-    return parseMounts(readFileSync('/proc/self/mountinfo', 'utf8'));
+    return parseMounts(readFileSync('/proc/self/mountinfo', 'latin1'));
   } catch {
     return [];
   }
@@ -75,21 +77,21 @@ function asDirectory(path: string): string {
 function askInChildProcess(paths: readonly string[], cancelled: AbortSignal): Promise<readonly SpaceAnswer[]> {
   const directories = paths.map(asDirectory);
   return new Promise((resolve, reject) => {
-    const child = spawn('stat', ['-f', '-c', '%S %b %f %a %c %d %n', '--', ...directories], {
-      env: programEnvironment(),
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
+    // Node.js encodes arguments as UTF-8, so a shell reads the paths as bytes, and then becomes `stat`.
+    const child = spawn('/bin/sh', { env: programEnvironment() });
     child.on('error', () => resolve(askInThisProcess(paths)));
     if (child.pid === undefined) return;
+    const words = directories.map((path) => `'${path.replaceAll("'", String.raw`'\''`)}'`);
+    child.stdin.on('error', () => undefined);
+    child.stdin.end(`exec stat -f -c '%S %b %f %a %c %d %n' -- ${words.join(' ')}\n`, 'latin1');
     let [output, errors] = ['', ''];
-    child.stdout.setEncoding('utf8').on('data', (text: string) => (output += text));
-    child.stderr.setEncoding('utf8').on('data', (text: string) => (errors += text));
+    child.stdout.setEncoding('latin1').on('data', (text: string) => (output += text));
+    child.stderr.setEncoding('latin1').on('data', (text: string) => (errors += text));
     cancelled.addEventListener('abort', () => child.kill('SIGKILL'));
-    child.on('close', (_code, signal) =>
-      signal === null
-        ? resolve(parseStat(directories, output, errors))
-        : reject(new Error(`stat ended with ${signal}`)),
-    );
+    child.on('close', (code, signal) => {
+      if (signal !== null) reject(new Error(`stat ended with ${signal}`));
+      else resolve(code !== null && code >= firstShellErrorCode ? askInThisProcess(paths) : parseStat(directories, output, errors));
+    });
   });
 }
 
@@ -139,12 +141,12 @@ function askOne(path: string): Promise<SpaceAnswer> {
 }
 
 /** Asks in this process for the space of the file system of a directory or a file. */
-export async function askPath(path: string): Promise<SpaceAnswer> {
+export async function askPath(path: ByteString): Promise<SpaceAnswer> {
   if (waitingPaths.has(path)) return new NoAnswerError('it does not answer');
   if (waitingPaths.size >= 2) return new Error('other mounts do not answer, and the program stat cannot be started');
   waitingPaths.add(path);
   try {
-    return spaceOf(await statfs(path));
+    return spaceOf(await statfs(Buffer.from(path, 'latin1')));
   } catch (error) {
     return answerOfError(reasonOf(error));
   } finally {
@@ -154,7 +156,7 @@ export async function askPath(path: string): Promise<SpaceAnswer> {
 
 function askAtOnce(path: string): SpaceAnswer {
   try {
-    return spaceOf(statfsSync(asDirectory(path)));
+    return spaceOf(statfsSync(Buffer.from(asDirectory(path), 'latin1')));
   } catch (error) {
     return answerOfError(reasonOf(error));
   }

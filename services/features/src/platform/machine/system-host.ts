@@ -54,10 +54,10 @@ export function openSystemHost(): Host {
   };
 }
 
-function read(path: string, { start, isEnough }: ReadOptions = {}): string {
+function read(path: string, { encoding, start, isEnough }: ReadOptions = {}): string {
   const file = fs.openSync(path, withoutWaiting);
   try {
-    const decoder = new StringDecoder('utf8');
+    const decoder = new StringDecoder(encoding ?? 'utf8');
     let text = '';
     for (let total = 0; total <= maxBytes;) {
       const count = fs.readSync(file, buffer, 0, buffer.length, start === undefined ? null : start + total);

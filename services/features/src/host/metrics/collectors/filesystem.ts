@@ -1,5 +1,6 @@
 /** Space, inodes and state of the local file systems, and whether network file systems answer. */
-import type { Mount, Space } from '../../../platform/machine/index.js';
+import { showBytes } from '@starling/runtime';
+import { type ByteString, type Mount, type Space, toByteString } from '../../../platform/machine/index.js';
 import type { Collected, Collector } from '../collector.js';
 import { ForcedReadOnly } from '../forced-read-only.js';
 import { MountProber } from '../mount-prober.js';
@@ -24,7 +25,7 @@ export const filesystem: Collector = {
   open: (machine, closing) => {
     const { ask, measuredRemotes = [], claimOf = (volume: string): string => volume } = machine.mounts ?? {};
     const prober = new MountProber(machine, closing, ask);
-    const wanted = measuredRemotes.map((mountpoint) => mountpoint.replace(/(?<=.)\/+$/, ''));
+    const wanted = measuredRemotes.map((mountpoint) => toByteString(mountpoint.replace(/(?<=.)\/+$/, '')));
     const forcedReadOnly = new ForcedReadOnly(machine);
     let writable: ReadonlySet<string> = new Set();
     return async () => {
@@ -54,11 +55,12 @@ export const filesystem: Collector = {
         ...pools.map(({ metric, value }) => ({ metric, value })),
         ...answers.flatMap((answer) => reportOf(answer, canFillUp(answer.mount))),
         ...wanted
-          .filter((name) => !all.some(({ mounts }) => mounts.some(({ mountpoint }) => mountpoint === name)))
+          .filter((path) => !all.some(({ mounts }) => mounts.some(({ mountpoint }) => mountpoint === path)))
+          .map(showPath)
           .map((name): SourceReport => ({ kind: 'mount', name, state: 'failed', reason: notMountedReason })),
       ];
       const reason = `only the first ${maxFileSystems} of ${all.length} file systems are measured`;
-      const excess = all.slice(maxFileSystems, maxFileSystems + 1).map(({ mounts }) => mounts[0]?.mountpoint ?? '');
+      const excess = all.slice(maxFileSystems, maxFileSystems + 1).map(({ mounts }) => showPath(mounts[0]?.mountpoint ?? ''));
       return [...collected, ...excess.map((name): SourceReport => ({ kind: 'mount', name, state: 'failed', reason }))];
     };
   },
@@ -74,6 +76,10 @@ interface Answer {
   readonly outcome: Outcome<Space | null>;
 }
 
+function showPath(path: ByteString): string {
+  return showBytes(Buffer.from(path, 'latin1'));
+}
+
 function asLocalIfWanted(fileSystem: FileSystem, wanted: readonly string[]): FileSystem {
   const mounts = fileSystem.mounts.filter(({ mountpoint }) => wanted.includes(mountpoint));
   return fileSystem.kind === 'remote' && mounts.length > 0 ? { kind: 'local', mounts } : fileSystem;
@@ -85,7 +91,7 @@ function chooseMount({ kind, mounts }: FileSystem, outcomes: ReadonlyMap<string,
     .map((mount): Answer => ({
       kind,
       mount,
-      name: mount.mountpoint,
+      name: showPath(mount.mountpoint),
       outcome: outcomes.get(mount.mountpoint) ?? { state: 'pending' },
     }))
     .filter(({ outcome }) => outcome.value !== null);
@@ -107,7 +113,7 @@ function withIdentity(measurements: Measurement[], { volume }: Answer): Measurem
 function reportOf({ kind, mount, name, outcome }: Answer, canFillUp: boolean): SourceReport[] {
   const { state, reason, isTimeout, durationMs } = outcome;
   const report = { kind: 'mount', name, state, reason, isTimeout, durationMs } as const;
-  if (state === 'unmeasured') return [{ ...report, name: collapse(mount.mountpoint) }];
+  if (state === 'unmeasured') return [{ ...report, name: collapse(showPath(mount.mountpoint)) }];
   if (state !== 'ok' || (kind !== 'remote' && canFillUp)) return [report];
   const why =
     kind === 'remote'
