@@ -1,7 +1,7 @@
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { addCheck, removeCheck } from '@starling/features/policy';
+import { addCheck } from '@starling/features/policy';
 import { readTextFile } from '@starling/runtime';
 import { expect, it, onTestFinished } from 'vitest';
 import { editTextFile } from './edited-file.js';
@@ -19,31 +19,20 @@ const before = '# Prüfungen\nchecks:\n  db: tcp://db:1 # main\n\nrules: {}\n';
 const after = before.replace('main\n', 'main\n  shop: tcp://shop:1\n');
 const withCrlf = (text: string): string => text.replaceAll('\n', '\r\n');
 
-it.each<[string, (text: string) => Buffer]>([
-  ['the line ends of Windows', (text) => Buffer.from(withCrlf(text))],
-  ['carriage returns', (text) => Buffer.from(text.replaceAll('\n', '\r'))],
-  ['mixed line ends', (text) => Buffer.from(withCrlf(text).replace('\r\n', '\n'))],
-  ['no last line end', (text) => Buffer.from(text.trimEnd())],
-  ['a byte order mark', (text) => Buffer.from(`\uFEFF${text}`)],
-  ['UTF-16', (text) => Buffer.from(`\uFEFF${withCrlf(text)}`, 'utf16le')],
-  ['big-endian UTF-16', (text) => Buffer.from(text, 'utf16le').swap16()],
-  ['a comment in Latin-1', (text) => Buffer.from(text, 'latin1')],
-])('a policy with %s gains one line, and has its old bytes after the removal', async (_title, save) => {
-  const file = fileWith(save(before));
+it.each([
+  ['the line ends of Windows', Buffer.from(withCrlf(before))],
+  ['a byte order mark', Buffer.from(`\uFEFF${before}`)],
+  ['UTF-16', Buffer.from(`\uFEFF${withCrlf(before)}`, 'utf16le')],
+])('a policy with %s gains one line, and becomes plain UTF-8', async (_title, bytes) => {
+  const file = fileWith(bytes);
   const added = await addCheck(await readPolicyFile(file), 'shop', { url: 'tcp://shop:1' });
   if (added.ok) editTextFile(file, added.value.text);
-  expect(fs.readFileSync(file)).toEqual(save(after));
-  const removed = await removeCheck(await readPolicyFile(file), 'shop');
-  if (removed.ok) editTextFile(file, removed.value.text);
-  expect(fs.readFileSync(file)).toEqual(save(before));
+  expect(fs.readFileSync(file)).toEqual(Buffer.from(after));
 });
 
-it('an edit of a line in an unknown encoding is refused, and loses nothing', () => {
-  const bytes = Buffer.from('A=1\nB=2 # für alle\n', 'latin1');
-  const file = fileWith(bytes);
-  const text = updateSettingsFile(readTextFile(file), { B: '3' });
-  expect(() => editTextFile(file, text)).toThrow(/line 2: .*Save it as UTF-8\. Nothing was changed/);
-  expect(fs.readFileSync(file)).toEqual(bytes);
+it('a policy in Latin-1 is rejected before an edit', async () => {
+  const file = fileWith(Buffer.from(before, 'latin1'));
+  await expect(readPolicyFile(file)).rejects.toThrow(`${file} has another encoding than UTF-8`);
 });
 
 it('an edit keeps the mode, the links and a draft beside the file', () => {
@@ -73,6 +62,8 @@ it.each([
   ["A='1'\n", '1', "A='1'\n"],
   ['A=team #1\n', '2', 'A=2\n'],
   ['A=1 # ours\n', '/srv', 'A="/srv" # ours\n'],
+  ['A=1\n', 'a #b', 'A="a #b"\n'],
+  ['', 'a #b', 'A="a #b"\n'],
   ['A= # ours\n', '2', 'A=2 # ours\n'],
   ['# ours\n\n', '2', '# ours\n\nA=2\n'],
   ['A=1', '2', 'A=2'],

@@ -58,7 +58,7 @@ describe('the targets file', () => {
       '#'.repeat(gatewayLimits.maxTargetsFileBytes + 1),
       `larger than ${gatewayLimits.maxTargetsFileBytes} bytes`,
     ],
-    ['binary data', '\u0000\ufffd='.repeat(1_000), 'is not of the form'],
+    ['binary data', '\u0000\ufffd='.repeat(1_000), 'another encoding'],
   ])('is rejected completely with %s, and the error names the file', async (_what, text, word) => {
     const reason = await read(text).then(
       () => '',

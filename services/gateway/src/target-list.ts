@@ -86,14 +86,16 @@ async function readText(path: string): Promise<string> {
         throw new TargetsFileError(
           `${path} is larger than ${maxTargetsFileBytes} bytes. Correct the file, or STARLING_GATEWAY_TARGETS_FILE.`,
         );
-      return decodeText(buffer.subarray(0, bytesRead));
+      return decodeText(buffer.subarray(0, bytesRead), path);
     } finally {
       await file.close();
     }
   } catch (cause) {
     if (cause instanceof TargetsFileError) throw cause;
+    const { code, message } = cause as NodeJS.ErrnoException;
+    if (code === 'EILSEQ') throw new TargetsFileError(message);
     throw new TargetsFileError(
-      `Cannot read the targets file: ${(cause as Error).message}. Create it (it may be empty), or correct STARLING_GATEWAY_TARGETS_FILE.`,
+      `Cannot read the targets file: ${message}. Create it (it may be empty), or correct STARLING_GATEWAY_TARGETS_FILE.`,
       { cause },
     );
   }

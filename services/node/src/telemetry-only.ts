@@ -42,7 +42,15 @@ export function readTelemetryOnlySettings(environment: Environment, args: readon
   };
 }
 
-/** The value is dropped, since it may be a secret. A setting whose value is a list may have several lines. */
+/** The value is dropped, since it may be a secret. */
 function unusedSetting(name: string): SettingDefinition<readonly never[]> {
-  return { name, fallback: null, isRequired: false, isText: true, read: () => ({ ok: true, value: [] }), meaning: '' };
+  return {
+    name,
+    fallback: null,
+    isRequired: false,
+    isText: true,
+    hasLines: true,
+    read: () => ({ ok: true, value: [] }),
+    meaning: '',
+  };
 }

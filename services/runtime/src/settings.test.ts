@@ -81,24 +81,19 @@ it.each([
   ['a b\r', '"a b\\u000d" contains invisible characters'],
   ['\ufeffa b', 'invisible characters'],
   ['a b ', 'begins or ends with a space'],
-])('reads the variable %j as a shell would from a file, but rejects such a flag', (text, reason) => {
+  ['a b\n', '"a b\\u000a" contains invisible characters'],
+])('rejects %j in a variable and in a flag', (text, reason) => {
   const any = { any: setting('ANY', null, (value) => ({ ok: true, value }), 'Accepts everything.') };
-  expect(readTable(any, { STARLING_ANY: text }, [], /^$/)).toEqual({ values: { any: 'a b' }, errors: [] });
+  expect(readTable(any, { STARLING_ANY: text }, [], /^$/).errors).toEqual([expect.stringContaining(reason)]);
   expect(readTable(any, {}, [`--any=${text}`], /^$/).errors).toEqual([expect.stringContaining(reason)]);
 });
 
-it.each([
-  ['zone=a # the old hall', 'zone=a'],
-  ['zone=a\t#old\r', 'zone=a'],
-  ['"/a # b" # it\'s here', '/a # b'],
-  ['room=Room #5', 'room=Room #5'],
-  ['https://a.example/#b', 'https://a.example/#b'],
-  [' # none yet', 'fallback'],
-  ['""', 'fallback'],
-  ['/data # big disk', null],
-])('reads the variable %j without its comment', (text, value) => {
-  const any = { any: setting('ANY', 'fallback', (value) => ({ ok: true, value }), 'Accepts everything.') };
-  expect(readTable(any, { STARLING_ANY: text }, [], /^$/).values.any).toBe(value);
+it('takes a "#" in a variable as a part of the value', () => {
+  const withLabels = { labels: setting('LABELS', null, readLabels, 'Which.') };
+  expect(readTable(withLabels, { STARLING_LABELS: 'team=ops #oncall,zone=b' }, [], /^$/)).toEqual({
+    values: { labels: { team: 'ops #oncall', zone: 'b' } },
+    errors: [],
+  });
 });
 
 it('accepts quotes, spaces and joined characters inside a value', () => {
@@ -136,10 +131,9 @@ it.each(['TARGET', 'starling_target', 'STARLNG_TARGET', 'LISTEN'])(
   },
 );
 
-it('reads a list with one item on each line, and rejects several lines elsewhere', () => {
-  const withList = { ...table, labels: setting('LABELS', null, readLabels, 'Which.') };
-  const environment = { STARLING_LABELS: 'a=1,\r\n\nb=2\n', STARLING_TARGET: '127.0.0.1:4\n127.0.0.1:5' };
-  const { values, errors } = readTable(withList, environment, [], /^$/);
-  expect(values.labels).toEqual({ a: '1', b: '2' });
-  expect(errors).toEqual([expect.stringContaining('STARLING_TARGET: it has several lines')]);
+it('passes several lines only to a setting that reads lines', () => {
+  const any = setting('ANY', null, (value) => ({ ok: true, value }), 'Accepts everything.');
+  const environment = { STARLING_ANY: 'a,\r\n\nb\n' };
+  expect(readTable({ any: { ...any, hasLines: true } }, environment, [], /^$/).values.any).toBe('a,\r\n\nb\n');
+  expect(readTable({ any }, environment, [], /^$/).errors).toEqual([expect.stringContaining('it has several lines')]);
 });

@@ -1,6 +1,6 @@
 /**
  * Reads the settings of a program, declared as a table, from environment variables and command-line flags. Flags take
- * precedence. All errors are reported together.
+ * precedence. A value is taken as it is, or rejected. All errors are reported together.
  */
 import { parseArgs } from 'node:util';
 import type { Result } from '@starling/gossip/format';
@@ -14,6 +14,8 @@ export interface SettingDefinition<T> {
   readonly read: (text: string) => Result<T>;
   /** The value is free text, which may contain quotes. */
   readonly isText?: true;
+  /** `read` takes line ends as separators, since the value may come from a Secret that was made from a file. */
+  readonly hasLines?: true;
   /** Description for docs/reference/settings.md. */
   readonly meaning: string;
 }
@@ -68,7 +70,7 @@ export function strayCharacterError(text: string): string | null {
   const shown = withoutUrls(text);
   if (/\S\s*\n\s*\S/.test(text)) return 'it has several lines. Write one line, with commas between the items of a list';
   if (/[\p{Cc}\u200b\u2060\ufeff]/u.test(text))
-    return `"${escapeInvisible(shown)}" contains invisible characters (\\u000d is a Windows line ending). Remove them`;
+    return `"${escapeInvisible(shown)}" contains invisible characters (\\u000a and \\u000d are line ends). Remove them`;
   if (text !== text.trim()) return `"${shown}" begins or ends with a space. Remove it`;
   // The id of a metric has quotes inside its braces.
   if (/(?:^|[,=])\s*["'`\u2018-\u201f]|["'`\u2018-\u201f]\s*(?:,|$)/.test(text.replaceAll(/\{[^{}]*\}/g, '{}')))
@@ -153,63 +155,28 @@ function joinList(values: readonly string[], read: SettingDefinition<unknown>['r
   return result.ok && typeof result.value === 'object' ? joined : null;
 }
 
-/** A list may have one item on each line, as in a Secret that was made from a file. Any other text is returned unchanged. */
-function joinLines(text: string, read: SettingDefinition<unknown>['read']): string {
-  if (!text.includes('\n')) return text;
-  const lines = text
-    .split('\n')
-    .map((line) => line.trim().replace(/,$/, ''))
-    .filter((line) => line !== '');
-  const first = read(lines[0] ?? '');
-  return first.ok && Array.isArray(first.value) ? lines.join(',') : (joinList(lines, read) ?? text);
-}
-
 function readOne(
-  { name, fallback, isRequired, isText, read, meaning }: SettingDefinition<unknown>,
+  { name, fallback, isRequired, isText, hasLines, read, meaning }: SettingDefinition<unknown>,
   flags: ReadonlyMap<string, readonly string[]>,
   environment: Environment,
   errors: string[],
 ): unknown {
   const given = flags.get(name) ?? [];
   const flag = (given.length > 1 ? joinList(given, read) : null) ?? given.at(-1);
-  const variable = readVariable(environment[variableOf(name)] ?? '');
-  if (flag === undefined && !variable.ok) {
-    errors.push(`${variableOf(name)}: ${variable.reason}`);
-    return null;
-  }
   // An empty variable counts as unset.
-  const text = flag ?? ((variable.ok && variable.value) || fallback);
-  if (text === null || text === undefined) {
+  const text = flag ?? (environment[variableOf(name)] || fallback);
+  if (text === null) {
     if (isRequired) errors.push(`${variableOf(name)} must be set. ${meaning}`);
     return null;
   }
-  const oneLine = joinLines(text, read);
-  const strayCharacter = isText && !/\p{Cc}/u.test(oneLine) ? null : strayCharacterError(oneLine);
-  const result = strayCharacter === null ? read(oneLine) : { ok: false as const, reason: strayCharacter };
+  const lines = hasLines ? text.split('\n').map((line) => line.trim()) : [text];
+  const reason = lines
+    .map((line) => (isText && !/\p{Cc}/u.test(line) ? null : strayCharacterError(line)))
+    .find(Boolean);
+  const result = reason ? { ok: false as const, reason } : read(text);
   if (result.ok) return result.value;
   errors.push(`${flag === undefined ? variableOf(name) : flagOf(name)}: ${result.reason}`);
   return null;
-}
-
-/**
- * The value as a shell would read it from a file. `docker --env-file` keeps quotes and Windows line endings in values, and
- * systemd keeps comments. A `#` before a digit, as in `Room #5`, is no comment.
- */
-export function readVariable(raw: string): Result<string> {
-  const text = raw.trim();
-  const [, doubleQuoted, singleQuoted] = /^(?:"([^"]*)"|'([^']*)')(?:\s+#.*)?$/.exec(text) ?? [];
-  const quoted = doubleQuoted ?? singleQuoted;
-  if (quoted !== undefined) return { ok: true, value: quoted };
-  // Only a space before it makes a comment of a "#" at the beginning.
-  const commentAt = (/^\s+#/.test(raw) ? ` ${text}` : text).search(/\s#(?!\d)/);
-  if (commentAt === -1) return { ok: true, value: text };
-  // To guess wrong would mean another data directory, and so another identity.
-  if (/^[./]/.test(text))
-    return {
-      ok: false,
-      reason: `"#" in "${withoutUrls(text)}" may begin a comment. Move the comment to its own line, or put the path in quotes`,
-    };
-  return { ok: true, value: text.slice(0, commentAt).trim() };
 }
 
 /** Returns all values of each flag, by the name of its setting. */

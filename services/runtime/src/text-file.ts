@@ -1,4 +1,4 @@
-/** Reads text as editors and shells save it: UTF-8 or UTF-16, with or without a byte order mark, with any line ending. */
+/** Reads text files: UTF-8, or UTF-16 with its byte order mark. Every line of a result ends with a line feed. */
 import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { open } from 'node:fs/promises';
@@ -9,56 +9,49 @@ import { formatSize } from './units.js';
 const defaultMaxBytes = 2 ** 20;
 const chunkBytes = 16_384;
 
-/** Decodes a text that arrives in parts. Every line of the result ends with a line feed; invalid bytes become U+FFFD. */
-export class TextStreamDecoder {
-  #decoder: TextDecoder | null = null;
-  /** The first byte, until the second one tells the encoding. */
-  #start: Uint8Array = new Uint8Array(0);
-  #endsWithCarriageReturn = false;
-
-  decode(part: Uint8Array, isLast: boolean): string {
-    const bytes = this.#decoder === null ? Buffer.concat([this.#start, part]) : part;
-    if (this.#decoder === null && bytes.length < 2 && !isLast) {
-      this.#start = bytes;
-      return '';
-    }
-    this.#decoder ??= new TextDecoder(encodingOf(bytes));
-    const decoded = this.#decoder.decode(bytes, { stream: !isLast });
-    const text = this.#endsWithCarriageReturn && decoded.startsWith('\n') ? decoded.slice(1) : decoded;
-    if (decoded !== '') this.#endsWithCarriageReturn = decoded.endsWith('\r');
-    // Files that were joined with `cat` have byte order marks in the middle.
-    return text.replaceAll('\uFEFF', '').replaceAll(/\r\n?/g, '\n');
-  }
-}
-
-/** Without a byte order mark, UTF-16 shows in the zero byte of the first character, which is ASCII in all our formats. */
 export function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';
-  return 'utf-8';
+  if (first === 0xff && second === 0xfe) return 'utf-16le';
+  return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
 }
 
-/** The text of a whole file. Line numbers stay as an editor shows them. */
-export function decodeText(bytes: Uint8Array): string {
-  return new TextStreamDecoder().decode(bytes, true);
+/**
+ * Decodes a text that a user wrote. `source` names the text in the error.
+ * @throws an error like those of the file system, with the code EILSEQ, if the text has another encoding
+ */
+export function decodeText(bytes: Uint8Array, source: string): string {
+  try {
+    const text = new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
+    // UTF-16 without its mark is valid UTF-8, but no text has a zero byte.
+    if (!text.includes('\0')) return withPlainLines(text);
+  } catch {
+    // The error of the decoder names neither the file nor the next step.
+  }
+  const message = `${source} has another encoding than UTF-8, such as Latin-1. Save it as UTF-8.`;
+  throw Object.assign(new Error(message), { code: 'EILSEQ', syscall: 'read', path: source });
 }
 
-/** Bytes that are not UTF-8 have become U+FFFD. A reader reports such a value, because the encoding cannot be guessed. */
-export const isGarbled = (text: string): boolean => text.includes('\uFFFD');
-export const garbledReason = 'the file has another encoding than UTF-8, such as Latin-1. Save it as UTF-8';
+/** Decodes a text of the kernel or of another program, such as a PEM file with a preamble. Invalid bytes become U+FFFD. */
+export function decodeForeignText(bytes: Uint8Array): string {
+  return withPlainLines(new TextDecoder(encodingOf(bytes)).decode(bytes));
+}
+
+/** Files that were joined with `cat` have a byte order mark at the start of a later line. */
+function withPlainLines(text: string): string {
+  return text.replaceAll(/\r\n?/g, '\n').replaceAll(/^\uFEFF/gm, '');
+}
 
 /**
  * Reads a whole file. The limit counts the bytes that are read, since a pipe or a device does not state its size.
  * @throws an error of the file system, with the code EFBIG if the file is larger than `maxBytes`
  */
-export function readTextFile(path: string, maxBytes: number = defaultMaxBytes): string {
+export function readFileBytes(path: string, maxBytes: number = defaultMaxBytes): Buffer {
   const descriptor = openSync(path, 'r');
   try {
     const chunks: Uint8Array[] = [];
     for (let size = 0; size <= maxBytes;) {
       const chunk = Buffer.allocUnsafe(chunkBytes);
       const bytesRead = readSync(descriptor, chunk);
-      if (bytesRead === 0) return decodeText(Buffer.concat(chunks));
+      if (bytesRead === 0) return Buffer.concat(chunks);
       chunks.push(chunk.subarray(0, bytesRead));
       size += bytesRead;
     }
@@ -68,10 +61,20 @@ export function readTextFile(path: string, maxBytes: number = defaultMaxBytes): 
   }
 }
 
-/** Returns an empty text for a file that is absent or cannot be read. */
+/** Reads a file that a user wrote. @throws as `readFileBytes` and `decodeText` do */
+export function readTextFile(path: string, maxBytes?: number): string {
+  return decodeText(readFileBytes(path, maxBytes), path);
+}
+
+/** Reads a file that the kernel or another program wrote. @throws as `readFileBytes` does */
+export function readForeignFile(path: string, maxBytes?: number): string {
+  return decodeForeignText(readFileBytes(path, maxBytes));
+}
+
+/** Reads like `readForeignFile`, but returns an empty text for a file that is absent or cannot be read. */
 export function readOptionalTextFile(path: string, maxBytes?: number): string {
   try {
-    return readTextFile(path, maxBytes);
+    return readForeignFile(path, maxBytes);
   } catch {
     return '';
   }
@@ -84,7 +87,7 @@ export async function loadTextFile(path: string, maxBytes: number = defaultMaxBy
     const chunks: Uint8Array[] = [];
     for (let size = 0; size <= maxBytes;) {
       const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(chunkBytes));
-      if (bytesRead === 0) return decodeText(Buffer.concat(chunks));
+      if (bytesRead === 0) return decodeText(Buffer.concat(chunks), path);
       chunks.push(buffer.subarray(0, bytesRead));
       size += bytesRead;
     }

@@ -24,12 +24,14 @@ const canMount = spawnSync('unshare', [...unshareArguments, 'true']).status === 
 it.runIf(canMount)('a mount is measured under a name of its own, whatever bytes its path has', async () => {
   const network = await ProcessNetwork.open();
   onTestFinished(() => network.close());
-  const settings = { STARLING_SAMPLE_INTERVAL: '200ms', STARLING_HOST_ROOT: '' };
+  const settings = { STARLING_SAMPLE_INTERVAL: '200ms' };
   const node = network.run({ ...(await network.prepare('a', [], settings)), prefix: ['unshare', ...unshareArguments] });
   const names = ['cass\\xe9', 'cass\\xe8', 'größe', 'other/cass\\xe9', "other/\u0441 '$x"];
   const freeMegabytes: number[] = [];
   for (const name of names) {
-    const readFreeBytes = () => node.metric('system_filesystem_usage_bytes', JSON.stringify(`/mnt/${name}`));
+    const label = JSON.stringify(`/mnt/${name}`);
+    const readFreeBytes = async () =>
+      (await node.metric('system_filesystem_usage_bytes', label).catch(() => 0)) || null;
     freeMegabytes.push(Math.round((await eventually(`${name} is measured`, readFreeBytes)) / 2 ** 20));
   }
   expect(freeMegabytes).toEqual([100, 200, 300, 400, 500]);

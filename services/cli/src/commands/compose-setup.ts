@@ -1,6 +1,6 @@
 /** `starling compose-setup`: the first step of compose.yaml, which prepares the volumes of the node and the web UI. */
 import { buffer } from 'node:stream/consumers';
-import { decodeText } from '@starling/runtime';
+import { decodeForeignText } from '@starling/runtime';
 import { defineCommand } from '../command.js';
 import { readChoices } from '../compose/choices.js';
 import {
@@ -32,7 +32,7 @@ export const composeSetup = defineCommand({
     const invitation =
       source === undefined
         ? choices.invitation
-        : parseInvitation(decodeText(await buffer(process.stdin)), 'The standard input');
+        : parseInvitation(decodeForeignText(await buffer(process.stdin)), 'The standard input');
     const host = new HostFolder(composeFolder);
     const print = (line: string): void => void process.stdout.write(`${line}\n`);
     const operator = new OperatorFolder(undefined);

@@ -2,7 +2,7 @@
 import { createReadStream } from 'node:fs';
 import { text as readAll } from 'node:stream/consumers';
 import { listOf } from '@starling/contract';
-import { decodeText, readBoolean } from '@starling/runtime';
+import { decodeForeignText, readBoolean } from '@starling/runtime';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
 import { isFileError } from '../files.js';
@@ -181,5 +181,5 @@ async function readInvitation(file: string): Promise<Invitation> {
       isFileError(error) && code === 'ENOENT' ? `${name} does not exist.` : `${name} cannot be read (${code}).`,
     );
   }
-  return parseInvitation(decodeText(bytes), source);
+  return parseInvitation(decodeForeignText(bytes), source);
 }

@@ -13,7 +13,7 @@ import {
 } from '@starling/contract';
 import { metricId } from '@starling/gossip/format';
 import { recapSteps } from '@starling/features';
-import { readTextFile } from '@starling/runtime';
+import { readForeignFile } from '@starling/runtime';
 import { parseRoots, readRoots } from '@starling/runtime/certificates';
 import type { Verification } from '@starling/verification';
 import { ApiClient } from '../api-client.js';
@@ -149,7 +149,7 @@ function ownTrust(
 async function readTrustedRoots(path: string): Promise<TrustResponse> {
   try {
     const roots = statSync(path).isFile()
-      ? parseRoots(new Map([[path, readTextFile(path)]]), path)
+      ? parseRoots(new Map([[path, readForeignFile(path)]]), path)
       : await readRoots(path, '--trust');
     return roots.toResponse();
   } catch (error) {

@@ -1,8 +1,7 @@
 /** The variables that a user gives to `docker compose up`, and the defaults that the machine provides. */
 import { hostname, networkInterfaces } from 'node:os';
-import { formatHostPort, parseSeed, readBoolean } from '@starling/runtime';
+import { formatHostPort, parseSeed, readBoolean, readOptionalTextFile } from '@starling/runtime';
 import { ownAddresses } from '../hosts/addresses.js';
-import { readIfPresent } from '../hosts/host-folder.js';
 import { type Invitation, isHostName, parseInvitation } from '../hosts/invitation.js';
 import { readPageFlag } from '../hosts/page-address.js';
 import { readNotifyFlag } from '../hosts/receivers.js';
@@ -56,7 +55,7 @@ export function defaultName(): string {
 
 /** Returns the address on the interface of the default route. The other addresses of a Docker host are mostly its bridges. */
 export function defaultAddress(): string {
-  const [, device = ''] = /^(\S+)\t0{8}\t(?:\S+\t){5}0{8}\t/m.exec(readIfPresent('/proc/net/route')) ?? [];
+  const [, device = ''] = /^(\S+)\t0{8}\t(?:\S+\t){5}0{8}\t/m.exec(readOptionalTextFile('/proc/net/route')) ?? [];
   const routed = networkInterfaces()[device]?.find(({ family }) => family === 'IPv4')?.address;
   return routed ?? ownAddresses()[0] ?? '127.0.0.1';
 }

@@ -2,9 +2,9 @@
 import { unwatchFile, watchFile } from 'node:fs';
 import { editTextFile } from '../edited-file.js';
 import { listenAddressOf, ownAddresses } from '../hosts/addresses.js';
-import { type HostFolder, type HostProgram, readIfPresent } from '../hosts/host-folder.js';
+import { type HostFolder, type HostProgram } from '../hosts/host-folder.js';
 import type { OperatorFolder } from '../hosts/operator-folder.js';
-import { updateSettingsFile, type Variables } from '../hosts/settings-file.js';
+import { readSettingsIfPresent, updateSettingsFile, type Variables } from '../hosts/settings-file.js';
 
 export const closedPortSettings = { STARLING_LISTEN: '127.0.0.1:9740', STARLING_API_REMOTE: 'false' } as const;
 const watchIntervalMs = 2_000;
@@ -12,7 +12,7 @@ const watchIntervalMs = 2_000;
 /** A running program may read its file at this moment, so the file keeps its group. */
 export function storeSettings(host: HostFolder, program: HostProgram, variables: Variables): void {
   const file = host.settingsFile(program);
-  editTextFile(file, updateSettingsFile(readIfPresent(file), variables), { mode: 0o640 });
+  editTextFile(file, updateSettingsFile(readSettingsIfPresent(file), variables), { mode: 0o640 });
 }
 
 export function hasClosedPorts(host: HostFolder): boolean {

@@ -7,10 +7,10 @@ import { readPageUrl, readSinks } from '@starling/features/node';
 import { editTextFile } from '../edited-file.js';
 import { CommandError } from '../usage.js';
 import { ownAddresses } from './addresses.js';
-import { type HostFolder, type HostProgram, readIfPresent } from './host-folder.js';
+import type { HostFolder, HostProgram } from './host-folder.js';
 import type { IssuedInvitation } from './operator-folder.js';
 import { gatewaySettingsFor, isLoopbackUrl, openPortOf, pageUrlVariable } from './page-address.js';
-import { updateSettingsFile, type Variables } from './settings-file.js';
+import { readSettingsIfPresent, updateSettingsFile, type Variables } from './settings-file.js';
 import { updateRemotely } from './ssh.js';
 import { addMissingToken, replaceToken } from './token.js';
 
@@ -105,7 +105,7 @@ export function applyHostChange(host: HostFolder, change: HostChange): HostProgr
   return (['node', 'gateway'] as const).filter((program) => {
     if (Object.keys(variables[program]).length === 0) return false;
     const file = host.settingsFile(program);
-    return editTextFile(file, updateSettingsFile(readIfPresent(file), variables[program]));
+    return editTextFile(file, updateSettingsFile(readSettingsIfPresent(file), variables[program]));
   });
 }
 

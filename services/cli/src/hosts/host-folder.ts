@@ -1,9 +1,9 @@
 /** The folder of a joined host: its settings, certificates and roots. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { readTextFile } from '@starling/runtime';
+import { readForeignFile, readTextFile } from '@starling/runtime';
 import { ownAddresses, seedsAsTargets } from './addresses.js';
-import { parseSettingsFile, type Variables } from './settings-file.js';
+import { parseSettingsFile, readSettingsIfPresent, type Variables } from './settings-file.js';
 
 export const systemFolder = '/etc/starling';
 export const systemDataFolder = '/var/lib/starling';
@@ -50,7 +50,7 @@ export class HostFolder {
   /** What the settings file contains. */
   variables(program: HostProgram): Variables {
     const file = this.settingsFile(program);
-    return parseSettingsFile(readIfPresent(file), file);
+    return parseSettingsFile(readSettingsIfPresent(file), file);
   }
 
   /** Returns the program's settings, with the paths in this folder as defaults, so that the folder can be moved. */
@@ -70,7 +70,10 @@ export class HostFolder {
 
   /** The settings with which the node was last started. */
   runningSettings(): Variables {
-    return { ...this.settings('node'), ...parseSettingsFile(readIfPresent(this.overridesFile), this.overridesFile) };
+    return {
+      ...this.settings('node'),
+      ...parseSettingsFile(readSettingsIfPresent(this.overridesFile), this.overridesFile),
+    };
   }
 
   /** Where a program on this machine reaches the API of the node. */
@@ -104,7 +107,7 @@ export class HostFolder {
   roots(exceptFile?: string): string {
     const folder = this.settings('node')['STARLING_TRUST_DIR'] ?? '';
     return rootFilesIn(folder, exceptFile)
-      .map((name) => readTextFile(join(folder, name)))
+      .map((name) => readForeignFile(join(folder, name)))
       .join('\n');
   }
 
@@ -112,11 +115,16 @@ export class HostFolder {
   clientCertificate(): ClientCertificate {
     const folder = this.settings('node')['STARLING_CERTIFICATE_DIR'] ?? '';
     return {
-      cert: readTextFile(join(folder, 'tls.crt')),
-      key: readTextFile(join(folder, 'tls.key')),
+      cert: readForeignFile(join(folder, 'tls.crt')),
+      key: readForeignFile(join(folder, 'tls.key')),
       ca: this.roots(),
     };
   }
+}
+
+/** Another authority may have written the file, with a preamble in any encoding. */
+export function readPemIfPresent(path: string): string {
+  return existsSync(path) ? readForeignFile(path) : '';
 }
 
 export function readIfPresent(path: string): string {

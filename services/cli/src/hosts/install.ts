@@ -14,13 +14,13 @@ import { makeFolder, writeFileAtomically } from '../files.js';
 import { commandName } from '../installation.js';
 import { CommandError } from '../usage.js';
 import { listenAddressOf, ownAddresses } from './addresses.js';
-import { type HostFolder, type HostProgram, readIfPresent } from './host-folder.js';
+import { type HostFolder, type HostProgram, readPemIfPresent } from './host-folder.js';
 import type { Invitation, InvitedLeaf } from './invitation.js';
 import { makeLeafKey, publicKeyInfoOf } from './keys.js';
 import { gatewaySettingsFor, hostOf, pageUrlOf, pageUrlVariable } from './page-address.js';
 import { opensPortByDefault } from './page-exposure.js';
 import { isFingerprintOf, isNameOf, operatorKeysOf, overlapFileOf, ownChain } from './root-steps.js';
-import { updateSettingsFile, type Variables } from './settings-file.js';
+import { readSettingsIfPresent, updateSettingsFile, type Variables } from './settings-file.js';
 import { makeToken } from './token.js';
 
 /** An invitation that fits the host, with all its keys. */
@@ -152,7 +152,7 @@ export function installInvitation(host: HostFolder, invitation: CheckedInvitatio
     const present = host.variables(program);
     const missing = Object.fromEntries(Object.entries(defaults).filter(([variable]) => !(variable in present)));
     const file = host.settingsFile(program);
-    const text = finish(updateSettingsFile(readIfPresent(file), { ...own, ...missing }));
+    const text = finish(updateSettingsFile(readSettingsIfPresent(file), { ...own, ...missing }));
     // Users add notification addresses, which are secrets.
     if (existsSync(file)) changes.push(editTextFile(file, text, { mode: secretMode, group: options.group }));
     else write(file, text, 'secret');
@@ -203,7 +203,7 @@ function invitedSettings(
   onNotice: InstallOptions['onNotice'],
 ): Variables {
   const present = host.variables('node');
-  const lines = readIfPresent(host.settingsFile('node')).split('\n');
+  const lines = readSettingsIfPresent(host.settingsFile('node')).split('\n');
   const invitedBefore = lines.find((line) => line.startsWith(invitedSeedsMark))?.slice(invitedSeedsMark.length);
   const { STARLING_SEEDS: presentSeeds, STARLING_LISTEN: listen = '' } = present;
   const hasOwnSeeds =
@@ -249,7 +249,11 @@ function checkOperatorKeys(host: HostFolder, { operatorKeys, roots }: Invitation
   const parse = (pem: string): X509Certificate[] => parseCertificates(pem) ?? [];
   const isIn = (list: readonly X509Certificate[], { raw }: X509Certificate): boolean =>
     list.some((one) => one.raw.equals(raw));
-  const [invited, installed, chain] = [parse(roots), parse(readIfPresent(join(trustDir, rootsFile))), ownChain(host)];
+  const [invited, installed, chain] = [
+    parse(roots),
+    parse(readPemIfPresent(join(trustDir, rootsFile))),
+    ownChain(host),
+  ];
   const hasAdmitted = (root: X509Certificate): boolean => chain.some((one) => one.checkIssued(root));
   const problem = 'The invitation lacks the operator keys of the old root, so revoked hosts could return';
   if (!invited.slice(0, 1).some(hasAdmitted) && invited.some(hasAdmitted))
@@ -264,7 +268,7 @@ function checkOperatorKeys(host: HostFolder, { operatorKeys, roots }: Invitation
 function findOwnKey(host: HostFolder, program: HostProgram, certificate: string): string {
   const [leaf] = parseCertificates(certificate) ?? [];
   const found = [host.nextKeyFile(program), join(host.leafFolder(program), 'tls.key')]
-    .map(readIfPresent)
+    .map(readPemIfPresent)
     .find((pem) => {
       const key = parsePrivateKey(pem);
       return key !== null && leaf?.checkPrivateKey(key) === true;

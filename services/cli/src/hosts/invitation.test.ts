@@ -10,7 +10,7 @@ import { checkInvitation, installInvitation, prepareKey } from './install.js';
 import { formatInvitation, type Invitation, parseInvitation, typedLabelsError } from './invitation.js';
 import { makeLeafKey, publicKeyInfoOf } from './keys.js';
 import { OperatorFolder } from './operator-folder.js';
-import { effectiveValueOf, parseSettingsFile } from './settings-file.js';
+import { parseSettingsFile, withoutFileComments } from './settings-file.js';
 
 const scratch = mkdtempSync(join(tmpdir(), 'starling-invitation-'));
 const [ours, theirs] = ['ours', 'theirs'].map((name) => new OperatorFolder(join(scratch, name)));
@@ -129,12 +129,18 @@ describe('A joined host', () => {
   });
 });
 
+// The second column is what `EnvironmentFile` of systemd 252 makes of the line.
 it.each([
-  ['zone=a', undefined, 'zone=a'],
-  ['zone=a', 'zone=b', 'zone=b'],
-  // systemd makes these variables from the lines `A="zone=a" # cellar` and `A="team=ops #b"`.
-  ['zone=a', 'zone=a# cellar', 'zone=a'],
-  ['team=ops #b', 'team=ops #b', '"team=ops #b"'],
-])('the setting %j with the inherited variable %j reaches the program as %j', (fileValue, inherited, effective) => {
-  expect(effectiveValueOf(fileValue, inherited)).toBe(effective);
+  ['zone=a # cellar', 'zone=a # cellar', 'zone=a'],
+  ['"zone=a" # cellar', 'zone=a# cellar', 'zone=a'],
+  ['"team=ops #b"', 'team=ops #b', 'team=ops #b'],
+  ['"zone=a "', 'zone=a ', 'zone=a'],
+  [' # none yet', '# none yet', ''],
+  ['room=a\\ b # C:\\old', 'room=a b # C:old', 'room=a b'],
+])('the line A=%s, which systemd passes on as %j, reaches the program as %j', (written, inherited, value) => {
+  expect(withoutFileComments(`A=${written}\n`, { A: inherited })).toEqual({ A: value });
+});
+
+it('a variable that does not come from the settings file stays as it is', () => {
+  expect(withoutFileComments('A=zone=a # cellar\nB=1\nC=1\n', { A: 'team=ops #oncall', B: '2 ' })).toEqual({});
 });

@@ -124,13 +124,14 @@ describe('a host that joins', () => {
     ]);
   });
 
-  it('reads TRUE as the node does, and warns of a value in Latin-1', async () => {
+  it('reads TRUE as the node does, and joins again with a comment in Latin-1', async () => {
     const { host, admit } = await setUp();
     await admit();
     appendFileSync(host.settingsFile('node'), 'STARLING_API_PLAINTEXT=TRUE\n');
     expect(host.apiUrl()).toBe('http://127.0.0.1:9741');
-    const text = Buffer.from('# Zürich\nSTARLING_LABELS=zone=Zürich\n', 'latin1').toString();
-    expect(describeDoubtfulLines(text, 'node.env')).toEqual([expect.stringMatching(/^node.env, line 2: .* UTF-8/)]);
+    appendFileSync(host.settingsFile('node'), '# Zürich\n', 'latin1');
+    await admit();
+    expect(readFileSync(host.settingsFile('node'), 'utf8')).toContain('STARLING_API_PLAINTEXT=TRUE\n# Z\\xfcrich\n');
   });
 
   it('keeps its API on the loopback address if the stored folder has no settings', async () => {

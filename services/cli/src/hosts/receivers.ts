@@ -1,6 +1,6 @@
 /** The receivers of notifications in the operator's folder, and the choice of the hosts that send to them. */
 import { readSinks, splitAddresses } from '@starling/features/node';
-import { garbledReason, isGarbled } from '@starling/runtime';
+import { readOptionalTextFile } from '@starling/runtime';
 import { writeFileAtomically } from '../files.js';
 import { CommandError, UsageError } from '../usage.js';
 import { readIfPresent } from './host-folder.js';
@@ -14,7 +14,6 @@ const receiversFile = 'receivers';
 /** Returns the value of `--notify` as it can stand in a settings file; empty for `none`. @throws UsageError */
 export function readNotifyFlag(text: string, source: string = '--notify'): string {
   if (text === 'none') return '';
-  if (isGarbled(text)) throw new UsageError(`${source}: ${garbledReason}.`);
   const sinks = readSinks(text);
   if (!sinks.ok) throw new UsageError(`${source}: ${sinks.reason}.`);
   if (sinks.value.length === 0) throw new UsageError(`${source} takes addresses, or "none".`);
@@ -55,8 +54,7 @@ export function saveReceivers(folder: OperatorFolder, addresses: string): void {
 /** Returns the addresses that `init` has saved, separated by commas. @throws CommandError */
 export function savedReceivers(folder: OperatorFolder): string {
   const path = folder.file(receiversFile);
-  const text = readReceiversFile(folder);
-  if (isGarbled(text)) throw new CommandError(`${path}: ${garbledReason}.`);
+  const text = readIfPresent(path);
   const sinks = readSinks(text);
   if (!sinks.ok) throw new CommandError(`${path}: ${sinks.reason}.`);
   return asSettingValue(text);
@@ -64,7 +62,7 @@ export function savedReceivers(folder: OperatorFolder): string {
 
 /** Returns the saved addresses unchecked, so that a command can replace a damaged file. */
 export function readReceiversFile(folder: OperatorFolder): string {
-  return readIfPresent(folder.file(receiversFile));
+  return readOptionalTextFile(folder.file(receiversFile));
 }
 
 /** Returns the names of the hosts whose newest invitation contains receivers, except revoked and expired hosts. */

@@ -13,8 +13,8 @@ import type { ApiClient } from '../api-client.js';
 import { editTextFile } from '../edited-file.js';
 import { writeFileAtomically } from '../files.js';
 import { CommandError } from '../usage.js';
-import { type HostFolder, readIfPresent } from './host-folder.js';
-import { updateSettingsFile } from './settings-file.js';
+import { type HostFolder, readPemIfPresent } from './host-folder.js';
+import { readSettingsIfPresent, updateSettingsFile } from './settings-file.js';
 
 export type RootStep = { readonly name: string; readonly cluster: string } &
   /** The host trusts the new root (PEM) beside its present roots. */
@@ -63,7 +63,7 @@ export function isNameOf(host: HostFolder, name: string): boolean {
 
 export function ownChain(host: HostFolder): X509Certificate[] {
   const folder = host.settings('node')['STARLING_CERTIFICATE_DIR'] ?? '';
-  return parseCertificates(readIfPresent(join(folder, 'tls.crt'))) ?? [];
+  return parseCertificates(readPemIfPresent(join(folder, 'tls.crt'))) ?? [];
 }
 
 export function operatorKeysOf(host: HostFolder): string[] {
@@ -103,7 +103,8 @@ export async function applyRootStep(
     rmSync(overlapFileOf(host), { force: true });
     const file = host.settingsFile('node');
     const variables = { STARLING_OPERATOR_KEYS: step.operatorKeys.join(',') };
-    if (keepsPolicy(answer, step.operatorKeys)) editTextFile(file, updateSettingsFile(readIfPresent(file), variables));
+    if (keepsPolicy(answer, step.operatorKeys))
+      editTextFile(file, updateSettingsFile(readSettingsIfPresent(file), variables));
   }
   const { source, lapsedSince, text = null, entry = null } = answer ?? {};
   // A policy whose key the owner has removed may be a thief's, so it must not be signed again unread.

@@ -2,12 +2,12 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { flagOf, readVariable, variableOf } from '@starling/runtime';
+import { flagOf, variableOf } from '@starling/runtime';
 import { stopWhenPortsOpen } from '../compose/closed-ports.js';
 import { runServer } from '../run-server.js';
 import { CommandError, UsageError } from '../usage.js';
-import { HostFolder, type HostProgram, readIfPresent } from './host-folder.js';
-import { describeDoubtfulLines, effectiveValueOf } from './settings-file.js';
+import { HostFolder, type HostProgram } from './host-folder.js';
+import { describeDoubtfulLines, readSettingsIfPresent, withoutFileComments } from './settings-file.js';
 
 /** The exit codes of a node that did not start: a resource in use, no permission, invalid settings. */
 const startFailureCodes: ReadonlySet<number> = new Set([69, 77, 78]);
@@ -31,9 +31,10 @@ export async function runInFolder(program: HostProgram, script: string, args: re
     throw new CommandError(`${host.settingsFile(program)} does not exist: ${hint}.`);
   }
   const file = host.settingsFile(program);
-  for (const warning of describeDoubtfulLines(readIfPresent(file), file)) process.stderr.write(`${warning}\n`);
-  for (const [name, value] of Object.entries(host.settings(program)))
-    process.env[name] = effectiveValueOf(value, process.env[name]);
+  const text = readSettingsIfPresent(file);
+  for (const warning of describeDoubtfulLines(text, file)) process.stderr.write(`${warning}\n`);
+  Object.assign(process.env, withoutFileComments(text, process.env));
+  for (const [name, value] of Object.entries(host.settings(program))) process.env[name] ||= value;
   if (program === 'node') {
     if (isInImage) stopWhenPortsOpen(host);
     recordOverrides(host, others);
@@ -46,8 +47,7 @@ export async function runInFolder(program: HostProgram, script: string, args: re
 function settingOf(name: string, args: readonly string[]): string {
   const flag = flagOf(name).slice('--'.length);
   const { values } = parseArgs({ args: [...args], options: { [flag]: { type: 'string' } }, strict: false });
-  const variable = readVariable(process.env[variableOf(name)] ?? '');
-  return String(values[flag] ?? (variable.ok ? variable.value : ''));
+  return String(values[flag] ?? process.env[variableOf(name)] ?? '');
 }
 
 /** Lets `status`, `gateway` and `leave` find a node whose API or data is not where its folder says. */

@@ -1,15 +1,13 @@
 /** Files with one `NAME=value` per line, as systemd reads them with `EnvironmentFile`. */
-import {
-  assignment,
-  garbledReason,
-  isGarbled,
-  readSettingsFile,
-  readVariable,
-  type Variables,
-} from '@starling/runtime';
+import { existsSync } from 'node:fs';
+import { assignment, readSettingsFile, readSettingsText, splitValue, type Variables } from '@starling/runtime';
 import { CommandError } from '../usage.js';
 
 export type { Variables };
+
+export function readSettingsIfPresent(path: string): string {
+  return existsSync(path) ? readSettingsText(path) : '';
+}
 
 /** Errors never quote a line, which may contain a secret. @throws CommandError */
 export function parseSettingsFile(text: string, path: string): Variables {
@@ -18,14 +16,13 @@ export function parseSettingsFile(text: string, path: string): Variables {
   return variables.value;
 }
 
-/** Describes each line that is garbled or that a later line overrides. The values are left out, since they may be secrets. */
+/** Describes each line that a later line overrides. The values are left out, since they may be secrets. */
 export function describeDoubtfulLines(text: string, path: string): string[] {
   const earlier = new Map<string, { readonly line: number; readonly value: string }>();
   const warnings: string[] = [];
   for (const [index, line] of text.split('\n').entries()) {
     const [, name, value = ''] = assignment.exec(line) ?? [];
     if (name === undefined) continue;
-    if (isGarbled(value)) warnings.push(`${path}, line ${index + 1}: ${garbledReason}.`);
     const before = earlier.get(name);
     if (before !== undefined && before.value !== value.trim())
       warnings.push(`${path}, line ${before.line} has no effect, because line ${index + 1} sets ${name} again.`);
@@ -35,13 +32,21 @@ export function describeDoubtfulLines(text: string, path: string): string[] {
 }
 
 /**
- * Returns the variable for the program. An inherited variable wins over the file, unless systemd has made it from the same
- * line: systemd drops the quotes around a value, and appends a comment that follows the quotes.
+ * Returns the variables of `environment` that systemd has made from the lines of a settings file, without the comments of those
+ * lines. `EnvironmentFile` passes a comment after a value on as a part of that value, and keeps spaces inside quotes.
  */
-export function effectiveValueOf(fileValue: string, inherited = ''): string {
-  if (inherited !== '' && inherited !== fileValue && !inherited.startsWith(`${fileValue}#`)) return inherited;
-  // Without the quotes, the program would take the rest of such a value for a comment.
-  return /\s#/.test(fileValue) ? `"${fileValue}"` : fileValue;
+export function withoutFileComments(text: string, environment: NodeJS.ProcessEnv): Variables {
+  const variables: Record<string, string> = {};
+  for (const line of text.split('\n')) {
+    const [, name = '', written = ''] = assignment.exec(line) ?? [];
+    const { value, comment } = splitValue(written);
+    const passedComment = comment.trim().replaceAll(/\\(.)/g, '$1');
+    const inherited = environment[name];
+    if (inherited?.endsWith(passedComment) !== true) continue;
+    const rest = inherited.slice(0, inherited.length - passedComment.length).trim();
+    if (passedComment !== '' || rest === value) variables[name] = rest;
+  }
+  return variables;
 }
 
 /** Sets these variables, and keeps all other lines and all comments. */
@@ -50,7 +55,7 @@ export function updateSettingsFile(text: string, variables: Variables): string {
   const lineCount = lines.length;
   for (const [name, value] of Object.entries(variables)) {
     const index = lines.map((line) => assignment.exec(line)?.[1]).lastIndexOf(name);
-    if (index === -1) lines.push(`${name}=${value}`);
+    if (index === -1) lines.push(`${name}=${quotedIfNeeded(value, '')}`);
     else lines[index] = withValue(lines[index] ?? '', value);
   }
   return lines.join('\n') + (text.endsWith('\n') || lines.length > lineCount ? '\n' : '');
@@ -58,15 +63,13 @@ export function updateSettingsFile(text: string, variables: Variables): string {
 
 function withValue(line: string, value: string): string {
   const present = line.slice(line.indexOf('=') + 1);
-  const read = readVariable(present);
-  if (read.ok && read.value === value) return line;
-  const start = present.length - present.trimStart().length;
-  const quotedLength = /^(?:"[^"]*"|'[^']*')/.exec(present.slice(start))?.[0].length ?? 0;
-  const rest = present.slice(quotedLength === 0 ? 0 : start + quotedLength);
-  const commentAt = rest.search(/\s#(?!\d)/);
-  const comment = commentAt === -1 ? '' : rest.slice(rest.slice(0, commentAt).trimEnd().length);
-  const spaces = comment === present ? '' : present.slice(0, start);
-  // Without quotes, the comment could be taken for a part of a path.
-  const written = comment !== '' && /^[./]/.test(value) ? `"${value}"` : value;
-  return `${line.slice(0, -present.length || undefined)}${spaces}${written}${comment}`;
+  const { value: presentValue, comment } = splitValue(present);
+  if (presentValue === value) return line;
+  const spaces = comment === present ? '' : present.slice(0, present.length - present.trimStart().length);
+  return `${line.slice(0, line.length - present.length)}${spaces}${quotedIfNeeded(value, comment)}${comment}`;
+}
+
+/** Without quotes, a `#` in the value could be taken for a comment, and a comment for a part of a path. */
+function quotedIfNeeded(value: string, comment: string): string {
+  return splitValue(value).comment !== '' || (comment !== '' && /^[./]/.test(value)) ? `"${value}"` : value;
 }

@@ -14,7 +14,7 @@ import type { ApiClient } from '../api-client.js';
 import { clusterPaths } from '../cluster/cluster-paths.js';
 import { sendControlRequest } from '../cluster/control.js';
 import type { Values } from '../command.js';
-import { editedBytes, editTextFile } from '../edited-file.js';
+import { editTextFile } from '../edited-file.js';
 import { OperatorFolder } from '../hosts/operator-folder.js';
 import { verifiedEntries } from '../signed-entries.js';
 import { linePrinter, printResult } from '../terminal.js';
@@ -55,7 +55,6 @@ export async function editPolicy(
   const edited = await edit(original);
   if (!edited.ok) throw new CommandError(`Nothing was changed: ${printable(edited.reason)}.`);
   // An edit that cannot be saved must not be applied either.
-  if (file !== undefined) editedBytes(file, edited.value.text);
   if (file !== undefined && !flags['dry-run']) refuseReadOnlyMount(file);
   const planned =
     file === undefined

@@ -9,7 +9,8 @@ export async function readPolicyFile(path: string): Promise<Policy> {
   try {
     text = readTextFile(path, maxPolicyBytes);
   } catch (error) {
-    throw new CommandError(`The policy ${path} cannot be read: ${(error as Error).message}`);
+    const { code, message } = error as NodeJS.ErrnoException;
+    throw new CommandError(code === 'EILSEQ' ? message : `The policy ${path} cannot be read: ${message}`);
   }
   return validPolicyOf(text, path);
 }
@@ -27,7 +28,7 @@ export async function readPolicyInput(
     if (size > maxPolicyBytes)
       throw new CommandError(`The standard input is larger than ${formatSize(maxPolicyBytes)}. Nothing was changed.`);
   }
-  return validPolicyOf(decodeText(Buffer.concat(chunks)), 'standard input');
+  return validPolicyOf(decodeText(Buffer.concat(chunks), 'The standard input'), 'standard input');
 }
 
 /** @param path what the error calls the text @throws CommandError */

@@ -1,7 +1,7 @@
 /** Reads what the machine knows about its own network: routes, neighbours, interfaces and DNS domains. */
 import { networkInterfaces } from 'node:os';
 import type { Result } from '@starling/gossip';
-import { readOptionalTextFile, readTextFile } from '@starling/runtime';
+import { readOptionalTextFile, readForeignFile } from '@starling/runtime';
 
 export interface NetworkTables {
   /** The texts of `/proc/net/route`, `/proc/net/arp` and `/etc/resolv.conf`. */
@@ -21,8 +21,8 @@ interface InterfaceAddress {
 export function readNetworkTables(): Result<NetworkTables, string> {
   try {
     const value = {
-      routes: readTextFile('/proc/net/route'),
-      neighbours: readTextFile('/proc/net/arp'),
+      routes: readForeignFile('/proc/net/route'),
+      neighbours: readForeignFile('/proc/net/arp'),
       // A machine without DNS need not have this file.
       resolver: readOptionalTextFile('/etc/resolv.conf'),
       interfaces: networkInterfaces(),

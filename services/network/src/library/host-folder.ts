@@ -1,7 +1,7 @@
 /** Reads the settings of a member from the folder that `starling join --dir` has written. The environment has no effect. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { readHostPort, readSettingsFile, readTable, readTextFile } from '@starling/runtime';
+import { readHostPort, readSettingsFile, readSettingsText, readTable } from '@starling/runtime';
 import { StartError } from '../errors.js';
 import { operatorKeySettings } from '../replicated/operator-keys.js';
 import { networkSettingDefinitions, type NetworkSettings, readNetworkSettings } from '../settings.js';
@@ -35,7 +35,7 @@ export function readHostFolder({ dir, listen, onError: _, ...unknown }: NetworkO
     throw new StartError(
       `${file} does not exist. The option dir must name a folder that "starling join --dir" has written.`,
     );
-  const variables = readSettingsFile(readTextFile(file), file);
+  const variables = readSettingsFile(readSettingsText(file), file);
   if (!variables.ok) throw new StartError(variables.reason);
   const defaults = {
     STARLING_CERTIFICATE_DIR: join(folder, 'certificate'),

@@ -6,7 +6,7 @@ import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { limits, toHex } from '@starling/gossip/format';
-import { decodeText } from '../text-file.js';
+import { decodeForeignText } from '../text-file.js';
 import { parseCertificates, sha256 } from './certificate.js';
 import { CertificateError } from './certificate-error.js';
 import type { LeafFiles } from './certificates.js';
@@ -128,7 +128,7 @@ async function readText(path: string, setting: string): Promise<string> {
     if (!status.isFile()) throw new CertificateError(`${path} is not a file. Correct ${setting}.`);
     if (status.size > maxFileBytes)
       throw new CertificateError(`${path} is too large (${status.size} bytes). Correct ${setting}.`);
-    return decodeText(await readFile(path));
+    return decodeForeignText(await readFile(path));
   } catch (error) {
     throw error instanceof CertificateError ? error : unreadable(path, setting, error);
   }

@@ -106,7 +106,7 @@ describe('a headers file', () => {
   it.each([Buffer.from(file), Buffer.from(`\uFEFF${file.replaceAll('\n', '\r\n')}\r\n`, 'utf16le')])(
     'selects addresses by type or host, however it was saved',
     (bytes) => {
-      expect(Object.fromEntries(parseHeaders(decodeText(bytes), sinks))).toEqual({
+      expect(Object.fromEntries(parseHeaders(decodeText(bytes, 'headers'), sinks))).toEqual({
         'alertmanager a.example': { 'x-scope-orgid': 'lab', authorization: 'Bearer a: b' },
         'webhook b.example:8080': { 'x-key': '1' },
       });

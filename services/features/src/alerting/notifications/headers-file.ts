@@ -2,7 +2,7 @@
  * Parses the file of extra HTTP headers for notifications, with lines such as `alerts.example.org Authorization: Bearer
  * ...`. Error messages never quote a header value.
  */
-import { readVariable } from '@starling/runtime';
+import { readWrittenValue } from '@starling/runtime';
 import type { NamedAddress } from '../../core/receiver-transport.js';
 
 /** The HTTP client sets these headers itself, so the user's file of extra headers must not set them. */
@@ -22,7 +22,7 @@ export function parseHeaders(text: string, addresses: readonly NamedAddress[]): 
     const [, selector = '', name = '', written] = /^(\S+)\s+([\w-]+):\s*([\t -~]+)$/.exec(line.trim()) ?? [];
     const fail = (reason: string): Error => new Error(`line ${index + 1} ${reason}`);
     if (written === undefined) throw fail('is not of the form "<host or type> <header>: <value>" in ASCII');
-    const value = readVariable(written);
+    const value = readWrittenValue(written);
     if (!value.ok) throw fail('has a "#" that may begin a comment: put the value in quotes');
     if (reservedNames.has(name.toLowerCase())) throw fail(`sets ${name}, which cannot be changed`);
     const selected = addresses.filter((address) => selectorsOf(address).includes(selector.toLowerCase()));

@@ -41,12 +41,15 @@ const path = readPath;
 
 const settings = {
   ...probeSettings,
-  notify: setting(
-    'NOTIFY',
-    '',
-    readSinks,
-    'Addresses to which this node sends notifications, separated by commas: `smtp://...` or `smtps://...` for mail, `https://...` (a webhook, or a service that its host names), or such an address after `slack:`, `mattermost:`, `teams:`, `discord:`, `googlechat:`, `telegram:`, `ntfy:`, `gotify:`, `pushover:`, `pagerduty:` or `alertmanager:`. `NAME=` before an address names the receiver for the routes of the policy.',
-  ),
+  notify: {
+    ...setting(
+      'NOTIFY',
+      '',
+      readSinks,
+      'Addresses to which this node sends notifications, separated by commas: `smtp://...` or `smtps://...` for mail, `https://...` (a webhook, or a service that its host names), or such an address after `slack:`, `mattermost:`, `teams:`, `discord:`, `googlechat:`, `telegram:`, `ntfy:`, `gotify:`, `pushover:`, `pagerduty:` or `alertmanager:`. `NAME=` before an address names the receiver for the routes of the policy.',
+    ),
+    hasLines: true,
+  },
   notifyHeadersFile: setting(
     'NOTIFY_HEADERS_FILE',
     null,
@@ -59,12 +62,15 @@ const settings = {
     path,
     'File with authorities (PEM) that sign the certificates of these addresses, besides those of the system.',
   ),
-  notifyHeartbeat: setting(
-    'NOTIFY_HEARTBEAT',
-    null,
-    readHeartbeatAddress,
-    'Address that one of the nodes with this setting requests each minute, so that an outside service notices when all are gone.',
-  ),
+  notifyHeartbeat: {
+    ...setting(
+      'NOTIFY_HEARTBEAT',
+      null,
+      readHeartbeatAddress,
+      'Address that one of the nodes with this setting requests each minute, so that an outside service notices when all are gone.',
+    ),
+    hasLines: true,
+  },
   ...pageSettings,
   ...welcomeSettings,
 } as const;

@@ -86,13 +86,11 @@ describe('the forms of a file', () => {
     async (text) => expect((await validPolicy(text)).checks).toMatchObject([{ name: 'a' }]),
   );
 
-  it('Latin-1 is an error in a value, whose check does not run, and a doubt in a comment', async () => {
-    const read = (text: string) => readPolicy(Buffer.from(text, 'latin1').toString());
-    const named = [expect.stringMatching(/^line 2: .*UTF-8/)];
-    expect(await read('checks:\n  a: { url: http://a, contains: Grüße }\n  b: http://b')).toMatchObject({
-      value: { errors: named, checks: [{ name: 'b' }] },
-    });
-    expect(await read('checks:\n  a: http://a # Büro')).toMatchObject({ value: { errors: [], doubts: named } });
+  it('a stored policy with U+FFFD keeps all its checks', async () => {
+    const { checks } = await validPolicy(
+      'checks:\n  a: { url: http://a, contains: \uFFFD }\n  b: http://b # B\uFFFDro',
+    );
+    expect(checks).toMatchObject([{ name: 'a', contains: '\uFFFD' }, { name: 'b' }]);
   });
 
   it('a section that begins with x- holds anchors', async () => {

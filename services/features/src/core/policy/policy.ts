@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { NodeStatus } from '@starling/contract';
 import type { Result } from '@starling/gossip/format';
-import { formatSize, garbledReason, isGarbled, suggestName } from '@starling/runtime';
+import { formatSize, suggestName } from '@starling/runtime';
 import { defaultRuleSet, lineFinderOf, type RuleSet, RuleSetEditor } from '../rules/rules-file.js';
 import { type DocumentNode, findTexts, InvalidValue, parseDocument } from './document.js';
 import { doubtsAboutNeeds } from './needs.js';
@@ -76,16 +76,9 @@ export async function readPolicy(text: string): Promise<Result<Policy>> {
   const sections = readSections(document.value, report);
   const { errors, doubts, hints } = report;
   doubts.push(...doubtsAboutNeeds(sections.checks, sections.jobs));
-  // Only in a comment is the loss of a character harmless.
-  const garbled = findTexts(document.value, ({ value }) => typeof value === 'string' && isGarbled(value));
-  const garbledOffset = garbled[0]?.offset ?? text.indexOf('\uFFFD');
-  if (garbledOffset >= 0)
-    (garbled.length > 0 ? errors : doubts).push(`line ${report.lineAt(garbledOffset)}: ${garbledReason}`);
   for (const { offset } of findTexts(document.value, ({ mayBeCut }) => mayBeCut === true))
     doubts.push(`line ${report.lineAt(offset)}: # begins a comment. If it belongs to the text, put the text in quotes`);
-  // A check that expects a garbled text would report a healthy site as down.
-  const checks = sections.checks.filter((check) => !isGarbled(JSON.stringify(check)));
-  return { ok: true, value: { ...sections, checks, text, version: policyVersionOf(text), errors, doubts, hints } };
+  return { ok: true, value: { ...sections, text, version: policyVersionOf(text), errors, doubts, hints } };
 }
 
 /** Returns true if any section of the policy has an item. */
@@ -106,7 +99,7 @@ function readSections(root: DocumentNode, report: PolicyReport): Sections {
   const values = new Map<string, unknown>(sectionNames.map((name) => [name, policySections[name].empty]));
   const seen = new Set<string>();
   report.forEachItem('section', root, (typedName, node) => {
-    // Nodes of earlier releases ignore `x-mutes`, whereas they report `mutes` as an error.
+    // A stored signed policy may have its mutes under `x-mutes`, and no node can sign that policy anew.
     const name = typedName === 'x-mutes' ? 'mutes' : typedName;
     if (seen.has(name)) throw new InvalidValue('a policy has either "mutes" or "x-mutes". Join the two sections', node);
     seen.add(name);

@@ -19,15 +19,8 @@ describe('a file as people save it', () => {
     ['trailing commas', Buffer.from(clean.replace('0.8 }', '0.8, },'))],
     ['no-break spaces', Buffer.from(clean.replaceAll(' ', '\u00a0'))],
   ])('gives the same rules with %s', (_what, bytes) => {
-    expect(read(decodeText(bytes))).toEqual(read(clean));
+    expect(read(decodeText(bytes, 'rules.json'))).toEqual(read(clean));
     expect(read(clean).rules['filesystem-full']?.above).toBe(0.8);
-  });
-
-  it('raises a doubt about a rule with Latin-1, but not about a comment', () => {
-    const text =
-      '{ /* Bücher */ "cpu-busy": { "above": 0.5 }, "filesystem-full": { "where": { "mountpoint": "/Bücher" } } }';
-    const { doubts } = read(decodeText(Buffer.from(text, 'latin1')));
-    expect(doubts).toEqual([expect.stringContaining('Save it as UTF-8')]);
   });
 
   it.each([

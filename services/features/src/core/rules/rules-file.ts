@@ -1,7 +1,7 @@
 /** Parses a rules file, and applies its changes to the default rules. */
 import { dayMs } from '@starling/contract';
 import type { Result } from '@starling/gossip';
-import { garbledReason, isGarbled, readDuration, suggestName } from '@starling/runtime';
+import { readDuration, suggestName } from '@starling/runtime';
 import { getNodeValue, type Node as JsonNode, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
 import { findingKinds } from '../finding-kinds.js';
 import { checkRule, type CheckedRule } from './rule-doubts.js';
@@ -113,10 +113,9 @@ export function readRules(text: string, base: RuleSet = defaultRuleSet): Result<
   const root = tree.value;
   if (root?.type !== 'object') return { ok: false, reason: 'it must be a JSON object with a rule under each name' };
   const editor = new RuleSetEditor(base, lineAt);
-  const errors = [...propertiesOf(root)].flatMap(([name, { node, earlier }]) => {
-    const encodingDoubts = isGarbled(name + JSON.stringify(getNodeValue(node))) ? [garbledReason] : [];
-    return editor.change(name, node, [...encodingDoubts, ...describeRepeat('it', node, earlier, lineAt)]) ?? [];
-  });
+  const errors = [...propertiesOf(root)].flatMap(
+    ([name, { node, earlier }]) => editor.change(name, node, describeRepeat('it', node, earlier, lineAt)) ?? [],
+  );
   return errors.length > 0 ? { ok: false, reason: errors.join('; ') } : { ok: true, value: editor.ruleSet() };
 }
 

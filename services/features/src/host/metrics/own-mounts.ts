@@ -24,7 +24,9 @@ export function askOwnMounts(
 ): AskMounts {
   return async (paths) => {
     // A later mount hides an earlier mount at the same place.
-    const visible = new Map(readRawMounts((path, options) => machine.host.read(path, options)).map((own) => [own.mountpoint, own]));
+    const visible = new Map(
+      readRawMounts((path, options) => machine.host.read(path, options)).map((own) => [own.mountpoint, own]),
+    );
     const ownPaths = new Map([...visible.values()].map(({ device, mountpoint }) => [device, mountpoint]));
     const fileSystems = findFileSystems(machine.read);
     // An overlay has a device number of its own, and tells the space of the file system of its upper directory.
@@ -33,7 +35,9 @@ export function askOwnMounts(
     const isMissed = fileSystems.some((found) => holdsData(found) && !ownPaths.has(found.mounts[0]?.device ?? ''));
     machine.reads.note('PersistentVolumes and further disks', isMissed ? 'they need node.access=full' : null);
     const devices = new Map(
-      fileSystems.flatMap(({ mounts }) => mounts.map(({ mountpoint, device }) => [toByteString(machine.root) + mountpoint, device])),
+      fileSystems.flatMap(({ mounts }) =>
+        mounts.map(({ mountpoint, device }) => [toByteString(machine.root) + mountpoint, device]),
+      ),
     );
     const answers: SpaceAnswer[] = [];
     for (const path of paths) {

@@ -68,11 +68,26 @@ describe('parsePrometheusText', () => {
   });
 
   it('gives the same result for a text that arrives in parts', () => {
-    const text = '# TYPE a counter\na{b="c"} 12\nbad\nd 3\n';
+    const text = '# TYPE a counter\r\na{b="ü"} 12\r\nbad\nd 3\n';
     const parser = new PrometheusParser(() => true);
-    expect([...text].flatMap((part) => [...parser.write(part)]).filter((result) => result !== null)).toEqual(
-      parse(text),
-    );
+    expect(
+      [...Buffer.from(text)]
+        .flatMap((byte) => [...parser.write(Uint8Array.of(byte))])
+        .filter((result) => result !== null),
+    ).toEqual(parse(text));
+  });
+
+  it('serves a valid U+FFFD, and rejects only the line that has an invalid byte', () => {
+    const bytes = Buffer.concat([
+      Buffer.from('board_info{version="\uFFFD1"} 1\n'),
+      Buffer.from('# HELP a Größe\na{b="ü"} 1\nc 2\n', 'latin1'),
+    ]);
+    expect([...new PrometheusParser(() => true).write(bytes)]).toMatchObject([
+      { name: 'board_info', labels: { version: '\uFFFD1' } },
+      null,
+      { line: 3, reason: 'the line is not valid UTF-8' },
+      { name: 'c', value: 2 },
+    ]);
   });
 
   it('accepts NaN and infinity', () => {
@@ -93,7 +108,7 @@ describe('parsePrometheusText', () => {
     ['a{b=c} 1', 'label'],
     ['a{b="c",b="d"} 1', 'label'],
     ['a{b="\\x"} 1', 'label'],
-    ['a{b="\uFFFD"} 1', 'UTF-8'],
+    ['a\0 \x001\0', 'UTF-8'],
     [`a{b="${'x'.repeat(20_000)}"} 1`, 'longer than'],
     ['# TYPE good banana', 'TYPE'],
     ['# TYPE before counter', 'TYPE'],

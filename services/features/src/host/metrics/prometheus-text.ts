@@ -1,4 +1,5 @@
 /** Parses the Prometheus text format, with the quoted names of Prometheus 3 and the additions of OpenMetrics, as a stream. */
+import { isUtf8 } from 'node:buffer';
 
 export interface PrometheusSeries {
   readonly name: string;
@@ -45,6 +46,7 @@ const labelsEnd = /[ \t]*\}/y;
 const decimal = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/;
 /** In milliseconds, or in seconds as OpenMetrics has it. Three digits are more likely the rest of a value, as in `1 234`. */
 const timestamp = /^(?!\d{3}(?:\.|$))-?\d+(?:\.\d+)?(?:e\+?\d+)?$/;
+const notUtf8 = 'the line is not valid UTF-8';
 const formOfSample = 'the line must be a name, optional labels in braces, and a number';
 
 /**
@@ -55,16 +57,22 @@ export class PrometheusParser {
   readonly #isSelected: (name: string) => boolean;
   readonly #families = new Map<string, FamilyType>();
   readonly #declaredUntyped = new Set<string>();
-  /** The start of a line whose end has not arrived. */
+  /** The start of a line whose end has not arrived, with one character for each byte. */
   #rest = '';
+  #endsWithCarriageReturn = false;
   #line = 0;
 
   constructor(isSelected: (name: string) => boolean) {
     this.#isSelected = isSelected;
   }
 
-  *write(text: string): Generator<ParsedLine> {
-    for (let start = 0; start < text.length;) {
+  /** Each line is decoded alone, so that a line with invalid bytes costs no other line. */
+  *write(bytes: Uint8Array): Generator<ParsedLine> {
+    const part = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
+    const text = part.replaceAll(/\r\n?/g, '\n');
+    let start = this.#endsWithCarriageReturn && part.startsWith('\n') ? 1 : 0;
+    this.#endsWithCarriageReturn = part.endsWith('\r');
+    while (start < text.length) {
       const lineFeed = text.indexOf('\n', start);
       const end = lineFeed === -1 ? text.length : lineFeed;
       this.#rest += text.slice(start, Math.min(end, start + maxLineLength + 1 - this.#rest.length));
@@ -82,25 +90,30 @@ export class PrometheusParser {
   }
 
   #takeLine(): ParsedLine {
-    const text = this.#rest;
+    const bytes = Buffer.from(this.#rest, 'latin1');
     this.#rest = '';
     const line = ++this.#line;
-    const result = this.#parseLine(text.trim(), text.length > maxLineLength);
+    const result = this.#parseLine(bytes);
     return typeof result === 'string' ? { line, reason: result } : result && { ...result, line };
   }
 
   /** Returns a series, null for a line without a selected one, or the reason why the line is invalid. */
-  #parseLine(text: string, isCut: boolean): Omit<PrometheusSeries, 'line'> | string | null {
+  #parseLine(bytes: Buffer): Omit<PrometheusSeries, 'line'> | string | null {
+    // `trim` also removes a byte order mark.
+    const text = bytes.toString().trim();
+    const isCut = bytes.length > maxLineLength;
     if (text.startsWith('#')) return this.#parseComment(text);
     if (text === '' && !isCut) return null;
+    // UTF-16 without its mark is valid UTF-8 with zero bytes.
+    if (text.slice(0, 2).includes('\0')) return notUtf8;
     const [start, plainName, quotedName] = sampleStart.exec(text) ?? [];
     if (start === undefined) return 'the line does not start with the name of a metric';
     const given = plainName ?? unescape(quotedName ?? '');
     const family = familyOf(given, this.#families);
     if (!this.#isSelected(given) && !this.#isSelected(family.name)) return null;
-    if (isCut) return `the line is longer than ${maxLineLength} characters`;
-    if (text.includes('\uFFFD')) return 'the line is not valid UTF-8';
-    const sample = parseSample(copyOf(text.slice(start.length)), plainName === undefined);
+    if (isCut) return `the line is longer than ${maxLineLength} bytes`;
+    if (!isUtf8(bytes)) return notUtf8;
+    const sample = parseSample(text.slice(start.length), plainName === undefined);
     if (typeof sample === 'string') return sample;
     const name = copyOf(given);
     if (family.type === 'untyped' && this.#families.size < maxFamilies) this.#families.set(name, 'untyped');
@@ -145,7 +158,7 @@ export class PrometheusParser {
 /** Parses a whole file. */
 export function* parsePrometheusText(text: string, isSelected: (name: string) => boolean): Generator<ParsedLine> {
   const parser = new PrometheusParser(isSelected);
-  yield* parser.write(text);
+  yield* parser.write(Buffer.from(text));
   yield parser.end(false);
 }
 

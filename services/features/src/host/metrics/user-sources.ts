@@ -1,7 +1,8 @@
 /** Reads one text file or exporter with metrics of users. Neither may block, fill the memory, or reach other machines unasked. */
 import { setImmediate } from 'node:timers/promises';
+import { TextDecoder } from 'node:util';
 import type { Host, OpenFile } from '../../platform/machine/host.js';
-import { TextStreamDecoder } from '@starling/runtime';
+import { encodingOf } from '@starling/runtime';
 import { type ParsedLine, PrometheusParser, type PrometheusSeries } from './prometheus-text.js';
 
 /** What a file or a page of an exporter contains. */
@@ -47,7 +48,7 @@ export function metricsFileReader(host: Host, path: string): (cancelled: AbortSi
       // Some programs never end their last line. A buffer or a full disk cuts a file at the end of a block.
       const isComplete = !hadFinalLineFeed && status.size % blockBytes !== 0;
       await reader.read(
-        bytes === null ? file.createReadStream({ autoClose: false, signal: cancelled }) : [bytes],
+        asUtf8(bytes === null ? file.createReadStream({ autoClose: false, signal: cancelled }) : [bytes]),
         isComplete,
       );
       parsed = bytes && { bytes, text: reader.result() };
@@ -57,6 +58,15 @@ export function metricsFileReader(host: Host, path: string): (cancelled: AbortSi
       await file.close();
     }
   };
+}
+
+/** Converts a file that begins with the byte order mark of UTF-16, and passes any other file on. */
+async function* asUtf8(parts: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  let decoder: TextDecoder | undefined;
+  for await (const part of parts) {
+    decoder ??= new TextDecoder(encodingOf(part), { fatal: true });
+    yield decoder.encoding === 'utf-8' ? part : Buffer.from(decoder.decode(part, { stream: true }));
+  }
 }
 
 /** Returns null if the file is large, or if its size has changed meanwhile. */
@@ -107,7 +117,6 @@ export class TextReader {
   reachedLimit: string | undefined;
   readonly #parser: PrometheusParser;
   readonly #limits: TextLimits;
-  readonly #decoder = new TextStreamDecoder();
   readonly #series: PrometheusSeries[] = [];
   #bytes = 0;
   #characters = 0;
@@ -149,7 +158,6 @@ export class TextReader {
   }
 
   end(isComplete: boolean): void {
-    for (const result of this.#parser.write(this.#decoder.decode(new Uint8Array(0), true))) this.#add(result);
     this.#add(this.#parser.end(isComplete));
   }
 
@@ -168,9 +176,8 @@ export class TextReader {
       this.#stop(`only the first ${this.#limits.bytes / 2 ** 20} MiB are read`);
       return [];
     }
-    const text = this.#decoder.decode(part, false);
-    this.hasFinalLineFeed = text.endsWith('\n');
-    return this.#parser.write(text);
+    this.hasFinalLineFeed = part.at(-1) === 0x0a;
+    return this.#parser.write(part);
   }
 
   #add(result: ParsedLine): void {

@@ -37,7 +37,9 @@ it.runIf(isLinux)(`measures through the helper, and names a volume by its claim$
 
   const oddPath = `${machine.root}/cass\xe9 '$x`;
   mkdirSync(Buffer.from(oddPath, 'latin1'));
-  expect(await ask([oddPath], new AbortController().signal)).toMatchObject([{ blocks: statfsSync(machine.root).blocks }]);
+  expect(await ask([oddPath], new AbortController().signal)).toMatchObject([
+    { blocks: statfsSync(machine.root).blocks },
+  ]);
 
   const claimOf = (volume: string) => (volume === 'pvc-1' ? 'shop/data-postgres-0' : undefined);
   const telemetry = telemetryAt(machine.root, { mounts: { ask, claimOf } });

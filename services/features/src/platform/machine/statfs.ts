@@ -90,7 +90,12 @@ function askInChildProcess(paths: readonly string[], cancelled: AbortSignal): Pr
     cancelled.addEventListener('abort', () => child.kill('SIGKILL'));
     child.on('close', (code, signal) => {
       if (signal !== null) reject(new Error(`stat ended with ${signal}`));
-      else resolve(code !== null && code >= firstShellErrorCode ? askInThisProcess(paths) : parseStat(directories, output, errors));
+      else
+        resolve(
+          code !== null && code >= firstShellErrorCode
+            ? askInThisProcess(paths)
+            : parseStat(directories, output, errors),
+        );
     });
   });
 }

@@ -1,7 +1,7 @@
 /** The TLS and connection settings that notifications over HTTP and over SMTP share. */
 import { X509Certificate } from 'node:crypto';
 import { createSecureContext, rootCertificates, type SecureContext } from 'node:tls';
-import { readTextFile } from '@starling/runtime';
+import { readForeignFile } from '@starling/runtime';
 
 export interface TrustOptions {
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -53,7 +53,7 @@ function trustedBundles({ environment, authorities }: TrustOptions): string[] {
 function firstReadable(paths: readonly (string | undefined)[]): string[] {
   for (const path of paths) {
     try {
-      if (path) return [readTextFile(path, maxBundleBytes)];
+      if (path) return [readForeignFile(path, maxBundleBytes)];
     } catch {
       // Try the next path. Each operating system keeps its CA bundle at only one of these paths.
     }
@@ -66,7 +66,7 @@ function firstReadable(paths: readonly (string | undefined)[]): string[] {
  * @throws Error if the file is unreadable or has no certificate
  */
 export function readAuthorities(path: string): string {
-  const text = readTextFile(path);
+  const text = readForeignFile(path);
   if (!text.includes('-----BEGIN CERTIFICATE-----')) throw new Error('it holds no certificate in the PEM format');
   return text;
 }

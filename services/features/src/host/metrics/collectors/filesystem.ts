@@ -60,7 +60,9 @@ export const filesystem: Collector = {
           .map((name): SourceReport => ({ kind: 'mount', name, state: 'failed', reason: notMountedReason })),
       ];
       const reason = `only the first ${maxFileSystems} of ${all.length} file systems are measured`;
-      const excess = all.slice(maxFileSystems, maxFileSystems + 1).map(({ mounts }) => showPath(mounts[0]?.mountpoint ?? ''));
+      const excess = all
+        .slice(maxFileSystems, maxFileSystems + 1)
+        .map(({ mounts }) => showPath(mounts[0]?.mountpoint ?? ''));
       return [...collected, ...excess.map((name): SourceReport => ({ kind: 'mount', name, state: 'failed', reason }))];
     };
   },
