@@ -182,7 +182,7 @@ export const ownSettings = {
   ),
   requestDuration: setting(
     'REQUEST_DURATION',
-    '24h',
+    '720h',
     readDuration(60_000, 365 * 86_400_000),
     'With `request`: lifetime of the certificate, which is renewed after two thirds of it.',
   ),

@@ -178,6 +178,21 @@ describe('readSettings', () => {
     expect(withPassword).not.toContain('hidden');
   });
 
+  it('requests a certificate for 30 days, as the chart does', () => {
+    const { certificates } = readSettings(
+      {
+        STARLING_TRUST_DIR: '/t',
+        STARLING_CERTIFICATES: 'request',
+        STARLING_REQUEST_POD: 'starling-0',
+        STARLING_REQUEST_POD_UID: '00000000-0000-0000-0000-000000000000',
+        STARLING_REQUEST_NAMESPACE: 'starling',
+        STARLING_REQUEST_ISSUER: 'cert-manager.io/Issuer/starling-ca',
+      },
+      [],
+    );
+    expect(certificates).toMatchObject({ durationMs: 30 * 86_400_000 });
+  });
+
   it('names every missing setting of a certificate request', () => {
     const message = errorsOf({
       STARLING_TRUST_DIR: '/t',
