@@ -24,7 +24,7 @@ export function groupByVersion(nodes: readonly Pick<NodeSummary, 'name' | 'state
     .sort((a, b) => compareNumerically(b.version, a.version));
 }
 
-/** Returns `Versions are mixed: 0.2.0 on 8 machines; 0.1.0 on web-1 and web-2.`, or null unless the versions differ. */
+/** Returns `Versions are mixed: 0.10.0 on 8 machines; 0.9.0 on web-1 and web-2.`, or null unless the versions differ. */
 export function describeMixedVersions(groups: readonly VersionGroup[]): string | null {
   if (groups.length < 2) return null;
   const parts = groups.slice(0, maxNamedVersions).map(({ version, names }, position) => {

@@ -18,7 +18,6 @@ export async function pathsToRead(node, cause) {
     '/sd/http',
     ...routes.map(pathOf),
     ...routes.filter(({ query }) => query?.node !== undefined).map(({ path }) => `${path}?node=${cause.node}`),
-    '/v1/nodes?deprecated=false',
     '/v1/nodes?at=2h',
     '/v1/events?from=24h&all=true',
     '/v1/changes?from=7d',
@@ -30,7 +29,6 @@ export async function pathsToRead(node, cause) {
     `/v1/history?from=15m&metric=${metric}`,
     `/v1/history?from=24h&metric=${metric}`,
     `/v1/series/values?from=24h&metric=${metric}`,
-    '/v1/stream?deprecated=false',
     '/v1/stream',
   ];
 }
