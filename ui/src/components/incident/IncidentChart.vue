@@ -5,7 +5,7 @@ import { contentOf, firstKnownMs, type PlotContent, type PlotTick } from '../../
 import { formatSince } from '../../domain/format.js';
 import { chartWindowOf } from '../../domain/incident-text.js';
 import type { DatedIncident } from '../../domain/logged-incidents.js';
-import { chartsOf, explains, metricOf } from '../../domain/machine-charts.js';
+import { chartsOf, explains } from '../../domain/machine-charts.js';
 import { peakMsOf } from '../../domain/report-charts.js';
 import { pageTimeMs } from '../../stores/clock.js';
 import { useMachineHistory } from '../../stores/machine-history.js';
