@@ -53,9 +53,9 @@ export function httpApiPage(): string {
   return page(
     'HTTP API',
     `A node serves its view as JSON at \`STARLING_API_LISTEN\`, to clients with a certificate of the cluster. The gateway serves
-the same paths without a certificate, and \`?target=<name>\` selects the node that answers:
+the same paths without a certificate, but with its token if it has one. \`?target=<name>\` selects the node that answers:
 
-    curl http://127.0.0.1:8080/v1/nodes/node-3
+    curl -H "Authorization: Bearer $TOKEN" http://127.0.0.1:8080/v1/nodes/node-3
 
 \`/v1/openapi.json\` describes the fields of the responses. Later versions may add fields.
 
@@ -67,7 +67,7 @@ ${table(['Request', 'Purpose'], summaries)}
 
 A POST request may send its parameters as strings in a JSON body instead. An unknown parameter or field is an error.
 
-    curl --json '{"name": "db-1", "comment": "restoring"}' http://127.0.0.1:8080/v1/acknowledgements
+    curl -H "Authorization: Bearer $TOKEN" --json '{"name": "db-1", "comment": "restoring"}' http://127.0.0.1:8080/v1/acknowledgements
 
 ${table(['Request', 'Parameter', 'Meaning'], parameters)}
 
