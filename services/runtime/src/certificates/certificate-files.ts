@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { limits, toHex } from '@starling/gossip/format';
 import { decodeForeignText } from '../text-file.js';
-import { parseCertificates, sha256 } from './certificate.js';
+import { describeUnusablePem, parseCertificates, sha256 } from './certificate.js';
 import { CertificateError } from './certificate-error.js';
 import type { LeafFiles } from './certificates.js';
 import { TrustedRoots } from './trusted-roots.js';
@@ -151,9 +151,7 @@ export function parseRoots(pems: ReadonlyMap<string, string>, source: string): T
   const certificates = [...pems].flatMap(([path, pem]) => {
     const found = parseCertificates(pem) ?? [];
     if (found.length === 0)
-      throw new CertificateError(
-        `${path} contains no valid PEM certificate. Only certificates of authorities belong there.`,
-      );
+      throw new CertificateError(`${path} ${describeUnusablePem(pem)}. Only certificates of authorities belong there.`);
     if (found.some((certificate) => !certificate.ca))
       throw new CertificateError(
         `${path} contains a certificate that is not a CA (CA:TRUE is missing). Put only CA certificates there.`,
