@@ -141,7 +141,7 @@ it('the map has the calls of the shop, and a slow start, scalings and a stop of 
   expect(fleet.takeTexts(), fleet.describe()).toEqual([]);
 });
 
-it('after an upgrade, a blocked caller is shown without a message, also after a restart', async () => {
+it('with STARLING_APPLICATIONS=show, a blocked caller is shown without a message, also after a restart', async () => {
   const { fleet, network } = await startShop(false, { STARLING_APPLICATIONS: 'show' });
   network.faults.set('shop/pay', 'blocked');
   await fleet.run('2m');

@@ -299,7 +299,7 @@ describe('no message is sent', () => {
     expect(cluster.fleet.takeTexts()).toEqual([]);
   });
 
-  it('for the new kinds of findings after an upgrade', async () => {
+  it('for workloads and partial faults that are only shown', async () => {
     const cluster = await start({ STARLING_WORKLOADS: 'show', STARLING_KUBERNETES_PARTIAL_FAULTS: 'show' });
     cluster.replacePods('shop/web', 'missing Secret');
     cluster.hungKubeProxies.add('node-3');

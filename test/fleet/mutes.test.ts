@@ -44,7 +44,7 @@ it('a muted service stays visible and silent, and is still named as the cause of
   );
 
   await crash();
-  expect(fleet.takeTexts()).toEqual([]);
+  expect(fleet.takeTexts()).toEqual([expect.stringContaining(`Warning: the mute ${name} was added`)]);
   expect((await runCommand(host, ['status'])).output).toMatch(/nginx.*muted for good \(a test server\)/s);
   expect(await run('mute', 'list')).toMatch(/on host-1 +2 +a test server\n$/);
   await recover();
@@ -83,7 +83,7 @@ it('a muted warning sends a message when it becomes critical', async () => {
   expect(fleet.findings()).toContainEqual(expect.objectContaining({ cause: 'filesystem-full', isQuiet: true }));
   const { incidents } = await fleet.api('listIncidents');
   expect(incidents.find(({ finding }) => finding.cause === 'filesystem-full')?.finding.quietReasons).toEqual(['muted']);
-  expect(fleet.takeTexts()).toEqual([]);
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Warning: the mute disk was added/)]);
   disk.usedBytes = 0.995 * disk.sizeBytes;
   await fleet.run('3m');
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Critical: .*full/)]);

@@ -65,7 +65,7 @@ it('on Kubernetes, each edit of the policy is one helm upgrade, and so is the ad
   for (const [line, policy] of [
     ['rules set cpu-busy --above 0.8', '{"rules":{"cpu-busy":{"above":0.8}}}'],
     ['check add db tcp://db:1 --every 1m', '{"checks":{"db":{"url":"tcp://db:1","every":"1m"}}}'],
-    ['mute --rule overloaded', '{"x-mutes":{"overloaded":{"rule":"overloaded"}}}'],
+    ['mute --rule overloaded', '{"mutes":{"overloaded":{"rule":"overloaded"}}}'],
   ] as const)
     expect((await starling(...line.split(' '))).output).toContain(`\n${upgrade} 'policy=${policy}'\n`);
   expect((await starling('rules', 'set', 'cpu-busy', '--above', '80')).output).toContain('For 80 %, write 0.8');

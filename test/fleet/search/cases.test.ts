@@ -1,4 +1,4 @@
-/** Incidents that were staged on real hosts, and that release 0.3.0 got wrong there and in the fleet alike. */
+/** Incidents that were staged on real hosts, and that were once judged wrongly there and in the fleet alike. */
 import { expect, it } from 'vitest';
 import { expectRightAnswers } from './expect.js';
 import { play } from './scenario.js';

@@ -20,7 +20,7 @@ import type { Report } from './kubernetes/reports.js';
 
 const statesWithObstacle: ReadonlySet<string> = new Set(['died', 'down', 'stuck', 'blocked']);
 
-/** Returns the facts of a Kubernetes report, except for a change. A report may have only a `reason`, as in stored bundles up to 0.6.0. */
+/** Returns the facts of a Kubernetes report, except for a change. A report may have only a `reason`. */
 export function factsOfReport(report: Report): Omit<ReportFacts, 'change'> {
   const { state, facts } = report;
   if (facts !== undefined) return facts;
@@ -52,7 +52,7 @@ export function hangOfCronJob({ reason }: Report): string {
   return reason.startsWith(unendingRun) ? unendingRun : '';
 }
 
-/** Returns true if a blind spot has the reason `in-container`. Release 0.9.0 lacks that name, so the record has only the text. */
+/** Returns true if a blind spot has the reason `in-container`. The record has only the text of that reason. */
 export function isInContainerText(text: string): boolean {
   return text.startsWith(gapReasonOf('in-container').text);
 }
@@ -85,7 +85,7 @@ export function portFaultOf(finding: Finding): Facts['portFault'] {
   return finding.text.includes('keeps closing and reopening') ? 'restarting' : undefined;
 }
 
-/** Returns true if nobody knows how the service of a closed port has ended. Stored incidents up to 0.6.0 say so only in words. */
+/** Returns true if nobody knows how the service of a closed port has ended. Stored incidents may only say so in words. */
 export function isEndingUnknown(finding: Finding): boolean {
   return (
     factsOf(finding).ending === 'unknown' || finding.text.includes('; systemd cannot be asked whether it was stopped')

@@ -122,8 +122,9 @@ function appended<Value>(last: Field<Value>, fallback: Value): Field<Value> {
 }
 
 /**
- * A released list whose items have gained optional fields. The new fields follow the whole list, where earlier releases
- * ignore them, and only the items that have such a field take room there. The list must be the end of its record.
+ * A released list whose items have gained optional fields. The new fields follow the whole list, so that a stored
+ * payload without them still opens, and only the items that have such a field take room there.
+ * The list must be the end of its record.
  * @param added the new fields. A field that is zero, false or empty is absent from the decoded item.
  * @param later the new fields that were added after a release of the other new fields. They follow in a list of their own.
  */

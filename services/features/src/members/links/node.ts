@@ -182,8 +182,8 @@ class Mesh {
     const { network, nodesWithout } = this.#context;
     const ready = [...this.#waiting].filter(([peer]) => network.record(linksKind, peer) !== undefined);
     if (ready.length === 0) return;
-    // Check the peer's current capabilities too, because it may have restarted with telemetry only since it published its link
-    // report.
+    // Check the peer's current capabilities too, because it may have restarted with telemetry only since it
+    // published its link report.
     const lacking = new Set(nodesWithout(linksKind.number));
     for (const [peer, { connection, address }] of ready.filter(([peer]) => !lacking.has(peer))) {
       this.#waiting.delete(peer);

@@ -10,7 +10,7 @@ export interface ReachedPort {
   readonly port: number;
   /** Since when the port has accepted no connection from the origin, by the origin's clock. 0 while the port accepts them. */
   readonly blockedSinceMs: number;
-  /** True if the server no longer reports, and the last connection attempt has failed. Stored bundles up to 0.7.0 lack this field. */
+  /** True if the server no longer reports, and the last connection attempt has failed. Absent in early stored bundles. */
   readonly isLost?: boolean;
 }
 

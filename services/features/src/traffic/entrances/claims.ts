@@ -36,8 +36,8 @@ export function claimsOf(routes: readonly ClusterRoute[], controllers: Controlle
 }
 
 /**
- * An IngressRoute must not take the name of another route's entrance, which mutes and stored files use. An IngressRoute without TLS comes
- * last, because it often only redirects to its twin.
+ * An IngressRoute must not take the name of another route's entrance, which mutes and stored files use. An
+ * IngressRoute without TLS comes last, because it often only redirects to its twin.
  */
 function rankOf({ kind, hasTls }: ClusterRoute): number {
   return kind !== 'IngressRoute' ? 0 : hasTls === true ? 1 : 2;
