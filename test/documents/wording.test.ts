@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describeAffected, describeTitle, type Finding, headlineOf } from '@starling/contract';
+import { describeAffected, describeTitle, type Finding, headlineOf, titleOf } from '@starling/contract';
 import { findingKinds } from '@starling/features';
 import { describe, expect, it } from 'vitest';
 import { formatStatusOfTeam } from '../../services/cli/src/commands/status.js';
@@ -81,6 +81,8 @@ function entryOf(finding: Finding, end: string | null): ReportEntry {
   const outcome = end === null ? 'open' : 'resolved';
   return {
     id: '3fa2c41d-1',
+    incidentId: '3fa2c41d-1',
+    title: titleOf([finding]),
     start: since,
     end,
     durationSeconds: 600,
@@ -111,7 +113,7 @@ describe.each(Object.entries(outputs))('%s', (_name, output) => {
   const texts = textsOf(findings, verbs);
 
   it('words a name that is a verb like any other name', () => {
-    const names = new RegExp(`(?<=${Object.values(nonsense).join('|').replaceAll('q', '')})q(?![a-z])`, 'g');
+    const names = new RegExp(`(?<=${Object.values(nonsense).join('|').replaceAll('q', '')})q(?![a-z])`, 'gi');
     const expected = textsOf(twins, nonsense).map((text) => text.replaceAll(names, 's'));
     for (const [i, text] of texts.entries()) expect(text).toBe(expected[i]);
   });

@@ -154,7 +154,6 @@ export const nodeFeatures = listFeatures(features, async (start, node, evaluator
     findings,
     problems,
     exceptions,
-    nodesWithout,
     storage,
     registry,
     openReceiverTransport: node.openReceiverTransport,

@@ -69,6 +69,10 @@ it('no name and no number is listed twice', () => {
   expect(new Set(recordKinds.flatMap(({ name, number }) => [name, number])).size).toBe(2 * recordKinds.length);
 });
 
+it('no kind reuses the number 53, which stored bundles hold', () => {
+  expect(recordKinds.map(({ number }) => number)).not.toContain(53);
+});
+
 it('a node whose records are full counts the rules that it leaves out', () => {
   const summaries = rulesKind.examples[1]!;
   const payload = encodeWithin(rulesKind, summaries, rulesKind.encode(summaries).length - 1);

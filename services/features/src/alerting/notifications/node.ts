@@ -78,7 +78,6 @@ const settings = {
 type OwnNeeds = Needs<
   | 'policy'
   | 'noteLapse'
-  | 'nodesWithout'
   | 'findings'
   | 'problems'
   | 'withSilences'

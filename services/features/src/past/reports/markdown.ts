@@ -42,7 +42,7 @@ const eventLabels = {
 } as const;
 
 export function markdownOf(report: IncidentReport, asOf: Pick<AsOf, 'name' | 'time'>): string {
-  const { headline, title = headline, start, end, outcome, overview = [], leads = [] } = report;
+  const { title, start, end, outcome, overview, leads = [] } = report;
   const hasCause = leads.length === 0;
   const clock = (time: string): string =>
     time.slice(0, 10) === start.slice(0, 10) ? time.slice(11, 19) : dateTimeOf(time);
