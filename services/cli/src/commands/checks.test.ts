@@ -7,6 +7,7 @@ const up = {
   name: 'mail',
   url: 'tcp://mail:25',
   state: 'up',
+  verdict: 'up',
   summary: 'up',
   since: null,
   reason: null,
@@ -48,7 +49,7 @@ it('the sites that are not watched are listed with their reasons, and the rest i
   expect(formatUnwatched(answer)).toBe('');
 });
 
-it('the CSV has a row for each check, also from a node without histories, and no formula', () => {
+it('the CSV has a row for each check, also without a history, and no formula', () => {
   const [header, mail, shop] = checksCsv(answer).split('\n');
   expect(header).toMatch(/^name,url,verdict,since,reason,duration_seconds,day_availability,.*,year_observed_seconds$/);
   expect(mail).toBe('"mail","tcp://mail:25","up","","",0.002,,,,,,,,,');

@@ -62,9 +62,9 @@ export const checks = defineCommand({
 /** The worst checks come first. */
 export function formatChecks({ asOf, checks: list, unlisted }: ChecksResponse, showsPlaces: boolean): string {
   if (list.length === 0) return `There are no checks. Add some to a policy, and run "${commandName()} apply <file>".\n`;
-  const sorted = [...list].sort((a, b) => verdictOrder.indexOf(verdictOf(a)) - verdictOrder.indexOf(verdictOf(b)));
+  const sorted = [...list].sort((a, b) => verdictOrder.indexOf(a.verdict) - verdictOrder.indexOf(b.verdict));
   const describe = (check: CheckInfo): string =>
-    `${coloured(verdictOf(check), printable(describeCheck(check, asOf.time)))}\n${showsPlaces ? formatPlaces(check) : ''}`;
+    `${coloured(check.verdict, printable(describeCheck(check, asOf.time)))}\n${showsPlaces ? formatPlaces(check) : ''}`;
   const limit = unlisted === undefined || showsPlaces ? '' : `\n${printable(unlisted.text)}\n`;
   return sorted.map(describe).join('') + formatRequests(sorted) + formatHistories(sorted) + limit;
 }
@@ -77,10 +77,6 @@ export function formatUnwatched({ unwatched }: ChecksResponse): string {
   );
   const rest = unwatched.omitted === 0 ? '' : `... and ${unwatched.omitted} more\n`;
   return `\n${formatTable([['NOT WATCHED', 'DECLARED BY', 'REASON'], ...rows])}${rest}`;
-}
-
-function verdictOf({ verdict, state }: CheckInfo): string {
-  return verdict ?? state;
 }
 
 /** The figures cover the last five minutes that each router has published. */
@@ -122,7 +118,7 @@ export function checksCsv({ checks: list }: ChecksResponse): string {
     `${span}_observed_seconds`,
   ]);
   const rows = list.map((check) => {
-    const texts = [check.name, check.url, verdictOf(check), check.since ?? '', check.reason ?? ''].map(csvCell);
+    const texts = [check.name, check.url, check.verdict, check.since ?? '', check.reason ?? ''].map(csvCell);
     const totals = spans.map((span) => check.history?.[span]);
     const figures = totals.flatMap((one) => [one?.availability, one?.durationSeconds, one?.observedSeconds]);
     return [...texts, check.durationSeconds, ...figures];
@@ -134,7 +130,7 @@ export function checksCsv({ checks: list }: ChecksResponse): string {
 /** Such as `shop: down from 3 of 3 machines since 14:02 UTC: connection refused`. */
 function describeCheck(check: CheckInfo, now: string): string {
   const { name, state, summary, since, reason, durationSeconds, certificate } = check;
-  const start = since === null || verdictOf(check) === 'up' ? '' : ` since ${timeOf(since, now)}`;
+  const start = since === null || check.verdict === 'up' ? '' : ` since ${timeOf(since, now)}`;
   const detail =
     reason === null
       ? state === 'up' && durationSeconds !== null

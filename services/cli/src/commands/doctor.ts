@@ -86,7 +86,7 @@ function linesOfAdvice(coverage: CoverageResponse, place: PolicyPlace, showsAll:
   return lines.length === 0 ? [] : ['', 'Advice', ...lines];
 }
 
-function adviceOnChecks({ uncheckedSites = [] }: CoverageResponse, place: PolicyPlace, showsAll: boolean): string[] {
+function adviceOnChecks({ uncheckedSites }: CoverageResponse, place: PolicyPlace, showsAll: boolean): string[] {
   const shown = showsAll ? uncheckedSites : uncheckedSites.slice(0, maxAdvisedChecks);
   if (shown.length === 0) return [];
   return [

@@ -69,7 +69,7 @@ export const muteCommand = defineCommand({
     checkUsage(values, scope);
     const api = await ApiClient.openAsOperator(values);
     const before = await api.ask('getPolicy');
-    const { mutes = [] } = before;
+    const { mutes } = before;
     if (incident === 'list') return listMutes(api, mutes, values.json);
     if (incident === 'remove') return makeEdit(api, before, { action: 'unmute', name: name ?? '' }, values);
     const { nodes } = await api.ask('listNodes');
