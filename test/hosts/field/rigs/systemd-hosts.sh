@@ -64,6 +64,10 @@ join_host() {
 [Service]
 Environment=STARLING_POLICY=/mnt/policy.json STARLING_CHECKS_CA_FILE=/mnt/root.crt STARLING_COLLECTORS_OFF=cpu
 END
+  put "$1" /etc/systemd/system/starling-gateway.service.d/trial.conf <<END
+[Service]
+Environment=STARLING_GATEWAY_TOKEN_SCOPE=write
+END
   on "$1" "$starling_on_host join -" <"$state/host-$1/invitation"
 }
 
