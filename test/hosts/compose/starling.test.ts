@@ -16,7 +16,10 @@ const program = join(root, 'services', 'cli', 'bin', 'starling.mjs');
 const starling = `"${process.execPath}" "${program}"`;
 
 /** The nodes also report the faults of the real machine, so the status alone would not always have the scope. */
-const askGateway = 'curl -s 127.0.0.1:8080/v1/scope || true; docker compose exec -T ui starling status 2>&1 || true';
+const askGateway = `
+  token=$(docker compose exec -T ui cat /starling/page/token || true)
+  curl -s -H "Authorization: Bearer $token" 127.0.0.1:8080/v1/scope || true
+  docker compose exec -T ui starling status 2>&1 || true`;
 
 /** Returns the name and the proportional set size (PSS) of each process in the containers of Starling. */
 async function readProcesses(engine: Engine): Promise<{ name: string; mebibytes: number }[]> {

@@ -1,6 +1,5 @@
 /** The manual's way for a host on the internet: a real node and a real gateway of `invite --page`, behind nginx. */
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,7 +18,7 @@ const nginx = findProgram('nginx');
 function startUntilTestEnds(program: string, args: readonly string[]): void {
   const child = spawn(program, args, { env: { PATH: process.env['PATH'] ?? '' }, stdio: 'ignore' });
   const forget = runOnExit(() => child.kill('SIGKILL'));
-  const ended = once(child, 'exit').then(forget);
+  const ended = new Promise((resolve) => child.once('exit', resolve)).then(forget);
   onTestFinished(async () => {
     child.kill();
     await ended;
