@@ -138,7 +138,8 @@ export async function fetchFrom<T>(
 ): Promise<T> {
   if (isHostFolder(url) && /[?&]target=/.test(path))
     throw new UsageError('--from needs a gateway: name one with --url.');
-  const headers: Record<string, string> = isHostFolder(url) ? {} : credentialHeaders(url, credentialsOf(url));
+  const gateway = isHostFolder(url) ? null : credentialsOf(url);
+  const headers: Record<string, string> = gateway === null ? {} : credentialHeaders(url, gateway);
   if (method === 'POST') headers[personHeader] = formatPerson({ source: 'command', name: userName() });
   const tunnel = await tunnelTo(url);
   const hasLogin = headers['authorization']?.startsWith('Basic ') === true;
@@ -168,7 +169,7 @@ export async function fetchFrom<T>(
     const place = destination === undefined ? url : `${url} on ${destination}`;
     throw new CommandError(`${place} does not answer: ${reason}. ${advice}`);
   }
-  if (response.status === 401 && (await learnRemoteToken(url))) return fetchFrom(url, path, schema, method);
+  if (response.status === 401 && (await learnRemoteToken(gateway))) return fetchFrom(url, path, schema, method);
   const answer = parseJson(text);
   if (response.ok && compileValidator(schema)(answer)) return answer as T;
   if (!response.ok && compileValidator(schemas.problemDetails)(answer)) throw errorOf(answer as Problem);
@@ -187,8 +188,7 @@ function credentialsOf(url: string): SavedGateway {
 }
 
 /** Reads the token through SSH if `connect --ssh` has stored none. Returns true if the gateway now has a token to try. */
-async function learnRemoteToken(url: string): Promise<boolean> {
-  const saved = gatewaysByUrl.get(url);
+async function learnRemoteToken(saved: SavedGateway | null): Promise<boolean> {
   if (saved?.ssh === undefined || saved.token !== undefined) return false;
   const token = await readRemoteToken(saved.ssh);
   useGateway({ ...saved, token });
