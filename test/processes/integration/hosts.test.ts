@@ -18,6 +18,8 @@ const command = join(import.meta.dirname, '..', '..', '..', 'services', 'cli', '
 const deadlineMs = 90_000;
 const folder = mkdtempSync(join(tmpdir(), 'starling-hosts-'));
 const env = { PATH: process.env['PATH'] ?? '' };
+const { tokenFile } = new HostFolder(join(folder, 'web-1'));
+const withToken = () => ({ authorization: `Bearer ${readFileSync(tokenFile, 'utf8').trim()}` });
 /** `pod` has a certificate under another root. */
 const names = ['web-1', 'web-2', 'web-3', 'pod'];
 const ports = new Map<string, { gossip: number; api: number }>();
@@ -26,7 +28,10 @@ let url = '';
 
 function starling(line: string, input = '') {
   return new Promise<{ code: number; stdout: string; stderr: string }>((resolve) => {
-    const options = { cwd: folder, env };
+    const options = {
+      cwd: folder,
+      env: line.includes('--url') ? { ...env, STARLING_GATEWAY_TOKEN_FILE: tokenFile } : env,
+    };
     execFile(process.execPath, [command, ...line.split(' ')], options, (error, stdout, stderr) =>
       resolve({ code: Number(error?.code ?? 0), stdout, stderr }),
     ).stdin?.end(input);
@@ -150,7 +155,7 @@ describe('Invited hosts', () => {
   it('are told apart from an invitation that no node uses', async () => {
     await eventually(
       'the gateway answers',
-      async () => (await fetch(`${url}/v1/self`).catch(() => null))?.ok,
+      async () => (await fetch(`${url}/v1/self`, { headers: withToken() }).catch(() => null))?.ok,
       deadlineMs,
     );
     const { stdout } = await starling(`invitations --dir operator --url ${url}`);
@@ -166,7 +171,7 @@ describe('Invited hosts', () => {
     const scope = { cluster: 'starling', kind: revocationsKind };
     const entry = signEntry(scope, { key: 'list', expiresAtMs: null, value }, signer, { nowMs: Date.now() });
     const text = Buffer.from(revocationsKind.encode([entry])).toString('base64url');
-    const answer = await fetch(`${url}/v1/revocations?entry=${text}`, { method: 'POST' });
+    const answer = await fetch(`${url}/v1/revocations?entry=${text}`, { method: 'POST', headers: withToken() });
     expect([answer.status, await answer.text()]).toEqual([409, expect.stringContaining('STARLING_OPERATOR_KEYS')]);
     expect((await get<RevocationsResponse>('web-1', '/v1/revocations'))?.revocations).toEqual([]);
   });
