@@ -237,7 +237,7 @@ const commonSettings = [
 export function settingsPage(): string {
   return page(
     'Settings',
-    `Every setting is an environment variable or a flag (\`--log-level debug\`); a flag wins. At start, a program reports all
+    `Every setting is an environment variable or a flag (\`--log-level debug\`); a flag wins. Quotes are rejected, and \`#\` begins no comment. At start, a program reports all
 errors at once, including unknown names, and logs the settings in effect. Durations are \`500ms\`, \`1s\`, \`15m\` or \`1h30m\`.
 
 ## Common settings

@@ -152,11 +152,9 @@ describe('A node does not start', () => {
     );
   });
 
-  it('with values from an env file that are ambiguous', async () => {
-    const changes = { STARLING_DATA_DIR: '/var/lib/starling # data', STARLING_CLUSTER: '"starling' };
-    await expectStartupError(await prepared(), changes, 78, [
-      'STARLING_DATA_DIR: "#" in "/var/lib/starling # data" may begin a comment',
-      'STARLING_CLUSTER: the quotes in "starling',
+  it('with the quotes that "docker --env-file" leaves in a value', async () => {
+    await expectStartupError(await prepared(), { STARLING_CLUSTER: '"starling"' }, 78, [
+      'STARLING_CLUSTER: the quotes in "starling"',
     ]);
   });
 
