@@ -21,6 +21,7 @@ deploy:
         createNamespace: true
         chartPath: charts/starling
         skipBuildDependencies: true
+        skipTests: true
         wait: true
         setValues:
           image.registry: ""

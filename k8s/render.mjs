@@ -10,7 +10,7 @@ const namespace = 'starling';
 const pieces = [
   {
     file: 'starling.yaml',
-    values: ['tests.enabled=false', 'compatibilityVersion=0.7.0'],
+    values: ['tests.enabled=false'],
     only: [],
     before: namespaceObject(),
   },
@@ -48,16 +48,7 @@ export function render() {
 }
 
 function template(values, only) {
-  const options = [
-    '--namespace',
-    namespace,
-    '--api-versions',
-    'cert-manager.io/v1',
-    '--api-versions',
-    'monitoring.coreos.com/v1',
-    '--set',
-    values.join(','),
-  ];
+  const options = ['--namespace', namespace, '--set', values.join(',')];
   return execFileSync(
     'helm',
     [

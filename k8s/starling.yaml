@@ -21,41 +21,6 @@ description: A full machine must still have its node, and evict it last.
 # The highest value below the classes of Kubernetes itself, which some providers reserve by a quota.
 value: 1000000000
 ---
-apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata:
-  name: "starling"
-  namespace: "starling"
-  labels:
-    app.kubernetes.io/component: node
-    app.kubernetes.io/instance: starling
-    app.kubernetes.io/name: starling
-    app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
-spec:
-  podSelector:
-    matchLabels:
-      app.kubernetes.io/name: "starling"
-      app.kubernetes.io/instance: "starling"
-      app.kubernetes.io/component: node
-  policyTypes: [Ingress]
-  ingress:
-    # Everything but the API. A network plugin without port ranges still allows gossip and metrics.
-    - ports:
-        - {protocol: UDP}
-        - {port: 9740, protocol: TCP}
-        - {port: 1, endPort: 9739, protocol: TCP}
-        - {port: 9742, protocol: TCP}
-        - {port: 9743, endPort: 65535, protocol: TCP}
-    - from:
-        - podSelector:
-            matchLabels:
-              app.kubernetes.io/name: "starling"
-              app.kubernetes.io/instance: "starling"
-              app.kubernetes.io/component: ui
-      ports:
-        - {port: api, protocol: TCP}
----
 # Outside kube-system, GKE admits critical pods only if a quota covers them. This quota is not meant to limit anything.
 apiVersion: v1
 kind: ResourceQuota
@@ -87,21 +52,6 @@ metadata:
     app.kubernetes.io/version: 0.10.0
 # Only the container that needs the token mounts it.
 automountServiceAccountToken: false
----
-# No pod reads this. An upgrade without compatibilityVersion finds here what the release had, also after a workload was deleted.
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: "starling-choices"
-  namespace: "starling"
-  labels:
-    app.kubernetes.io/component: node
-    app.kubernetes.io/instance: starling
-    app.kubernetes.io/name: starling
-    app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.10.0
-data:
-  choices: "{\"access\":\"machine\",\"allowsProbes\":true,\"announcesSilences\":true,\"defaults\":\"0.7.0\",\"hasPodUser\":false,\"hasToken\":true,\"notifying\":[\"STARLING_KUBERNETES_PARTIAL_FAULTS\",\"STARLING_WORKLOADS\",\"STARLING_APPLICATIONS\",\"STARLING_ENTRANCES\"],\"uiAccess\":\"port-forward\"}"
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -547,8 +497,6 @@ spec:
               value: $(NODE_NAME)
             - name: STARLING_POLICY
               value: /etc/starling/policy/policy
-            - name: STARLING_ANNOUNCE_SILENCES
-              value: "true"
             - name: STARLING_RENEWED_BY
               value: cert-manager
             - name: STARLING_LOG_LEVEL
@@ -659,8 +607,6 @@ metadata:
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
     app.kubernetes.io/version: 0.10.0
-  annotations:
-    starling/ui-access: port-forward
 spec:
   replicas: 2
   revisionHistoryLimit: 5
@@ -727,6 +673,8 @@ spec:
               value: /tmp/addresses.json
             - name: STARLING_GATEWAY_ALLOWED_HOSTS
               value: starling-ui,starling-ui.starling,starling-ui.starling.svc,starling-ui.starling.svc.cluster.local
+            - name: STARLING_GATEWAY_TOKEN_SCOPE
+              value: none
             - name: STARLING_CERTIFICATE_DIR
               value: /etc/starling/certificate
             - name: STARLING_TRUST_DIR

@@ -27,7 +27,7 @@ alerts:
     severity: "{{ $labels.severity }}"
     summary: "{{ $labels.summary }} ({{ $labels.problem }})"
     description: "The page and `starling status` show the values behind it, and since when it has lasted."
-  # The finding, or the state if the target is too old for findings. Not if it is silenced, or another alert names the reason.
+  # The finding, or the state if the target has telemetry only. Not if it is silenced, or another alert names the reason.
   - alert: StarlingMachineMissing
     expr: >-
       max by (namespace, node, k8s_cluster_name, incident, role) (
@@ -84,7 +84,7 @@ alerts:
     severity: warning
     summary: "{{ $labels.pod }} cannot be scraped"
     description: "Prometheus gets no metrics from the pod."
-  # Only where nothing names the failed nodes: the target is too old for findings, or has more than it exports.
+  # Only where nothing names the failed nodes: the target has telemetry only, or more findings than it exports.
   - alert: StarlingNodeFailed
     expr: >-
       max by (namespace) (
@@ -98,7 +98,7 @@ alerts:
     severity: warning
     summary: "{{ $value }} nodes of the network in {{ $labels.namespace }} have failed"
     description: "They stopped without a farewell. The visualizer names them and shows when their last record arrived."
-  # The finding, under the node's own target if it has one. The last part is for nodes that expect no peers, or are too old for findings.
+  # The finding, under the node's own target if it has one. The last part is for nodes that expect no peers, or have telemetry only.
   - alert: StarlingNodeIsolated
     expr: >-
       max by (namespace, pod) (

@@ -20,12 +20,10 @@ monitoring:
     enabled: true
   rules:
     enabled: true
-    alertNames: cause
   dashboard:
     enabled: true
 networkPolicy:
   enabled: true
-  allowProbes: true
   metricsFrom:
     - namespaceSelector:
         matchLabels:

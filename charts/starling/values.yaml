@@ -3,7 +3,6 @@
 #   image:
 #     registry: registry.example.com/team     # where you have pushed the two images
 #     pullSecrets: [{ name: registry }]
-#   compatibilityVersion: 0.7.0               # for Argo CD, Flux and `helm template`
 #   networkName: production                   # the name in messages
 #   node:
 #     access: machine                         # `pod` needs no host mounts; `full` measures volumes too
@@ -18,14 +17,12 @@
 #     enabled: true                           # scrapes, alerts and dashboards for the Prometheus Operator
 #     labels: { release: kube-prometheus-stack }
 #   ui:
-#     token: { secret: { name: ui-token }, scope: all }
+#     token: { secret: { name: ui-token } }
 #     ingress: { enabled: true, hosts: [starling.example.org] }
 #
 # All values follow, with their defaults.
 # `node charts/starling/readme.mjs` generates README.md from the comments that begin with "# --".
 
-# -- The release whose defaults apply: `0.7.0`. The chart then reads nothing from the cluster, so the same values always give the same objects. Set it with Argo CD, Flux and `helm template`. Empty: an upgrade keeps the choices of the installed release, and its notes give the values that pin them
-compatibilityVersion: ""
 # -- Replaces the name of the chart in the names of all objects
 nameOverride: ""
 # -- Replaces release and chart name in the names of all objects
@@ -92,7 +89,7 @@ node:
   kind: DaemonSet
   # -- The nodes only measure their machines, gossip, and serve the API and Prometheus. They probe nothing, evaluate no rule and send no message (docs/operate/kubernetes.md)
   telemetryOnly: false
-  # -- DaemonSet only. What a node can reach (docs/reference/kubernetes-access.md). `pod`: only its own pod, which fits the Pod Security level `restricted`. `machine`: also `/proc` and `/sys` of the machine, for its metrics and the map. `full`: also `/`, for PersistentVolumes and further disks. Empty: `machine` for a new installation, and an upgrade keeps its level
+  # -- DaemonSet only. What a node can reach (docs/reference/kubernetes-access.md). `pod`: only its own pod, which fits the Pod Security level `restricted`. `machine`: also `/proc` and `/sys` of the machine, for its metrics and the map. `full`: also `/`, for PersistentVolumes and further disks. Empty: `machine`
   access: ""
   # -- `false` is the same as `access: pod`. Values "with `hostAccess`" apply to the levels `machine` and `full`
   hostAccess: true
@@ -108,11 +105,11 @@ node:
   consumers: true
   # -- With `consumers`: containers that crash in a loop or are throttled, and evicted pods. `show`, `notify` (also send notifications) or `off`
   containers: show
-  # -- With `watchMachines` and `consumers`: workloads without a ready pod, and pods that cannot start. `show`, `notify` (also send notifications) or `off`. Needs the right to read workloads and pods. Empty: `notify` for a new installation; an upgrade keeps the installed choice, or else takes `show`
+  # -- With `watchMachines` and `consumers`: workloads without a ready pod, and pods that cannot start. `show`, `notify` (also send notifications) or `off`. Needs the right to read workloads and pods. Empty: `notify`
   workloads: ""
   # -- The namespaces whose workloads are watched, such as `[shop, team-*, "!team-test"]`. Empty: all
   workloadNamespaces: []
-  # -- With `workloads`: callers that cannot reach a Service, and CronJobs that keep failing. `show` or `notify`. Empty: as for `workloads`
+  # -- With `workloads`: callers that cannot reach a Service, and CronJobs that keep failing. `show` or `notify`. Empty: `notify`
   applications: ""
   # -- With `workloads`: name the key of a ConfigMap that changed before a fault, never its value. Needs the right to list and watch all ConfigMaps of the watched namespaces
   configMapChanges: false
@@ -122,11 +119,11 @@ node:
   logs: false
   # -- The Service of cluster DNS, if it is not `kube-system/kube-dns`: `kube-system/rke2-coredns-rke2-coredns` on RKE2, `openshift-dns/dns-default` on OpenShift
   dnsService: ""
-  # -- Slow or lossy DNS and API server, dead upstream DNS, a hanging kube-proxy, and a control plane that cannot write or schedule. `show` or `notify`. Empty: as for `workloads`
+  # -- Slow or lossy DNS and API server, dead upstream DNS, a hanging kube-proxy, and a control plane that cannot write or schedule. `show` or `notify`. Empty: `notify`
   partialFaults: ""
   # -- Every node probes DNS, Service addresses, kube-proxy and the API server (docs/detect/kubernetes.md). `false` turns off all requests that nobody configured
   probes: true
-  # -- With `hostAccess`: the user of the node container, unless a security context names another user than 1000. No other program should have it, because the node can reach that program's files through `/proc`. With `access: full`, a DaemonSet that runs as 1000 changes only to a number other than this default. null: the user of the pod
+  # -- With `hostAccess`: the user of the node container, unless a security context names another user than 1000. No other program should have it, because the node can reach that program's files through `/proc`. null: the user of the pod
   runAsUser: 64740
   mountHelper:
     # -- With `access: full`: a second container measures the file systems, including PersistentVolumes. `false`: the node container mounts the root of the machine, and cannot see these volumes; an empty `access` then means `full`
@@ -221,8 +218,6 @@ node:
   topologySpreadConstraints:
     - { maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway }
     - { maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway }
-  # -- Deprecated: use `topologySpreadConstraints`. If set (`enabled`, `whenUnsatisfiable`, `zonesWhenUnsatisfiable`), it replaces them
-  topologySpread: null
   # -- Update strategy of the DaemonSet or StatefulSet. Empty: a DaemonSet replaces 34 % of its pods at a time, so that a dead machine blocks no rollout, a StatefulSet one
   updateStrategy: {}
   # -- Lifecycle hooks of the node container. A signal in the first moments of a container is lost, and the node would be killed instead of leaving; so the signal waits a second
@@ -287,7 +282,7 @@ serviceAccount:
   name: ""
   # -- Its annotations
   annotations: {}
-  # -- Give the nodes its token, with which they watch Nodes, workloads and sites. `certificates.mode: request` always needs it. null: `true` for a new or pinned installation; an upgrade keeps its choice
+  # -- Give the nodes its token, with which they watch Nodes, workloads and sites. `certificates.mode: request` always needs it. null: `true`, unless `node.machineLabels` is false or the account is `default`
   mountToken: null
 
 rbac:
@@ -308,7 +303,7 @@ ui:
   enabled: true
   # -- Run the web UI and the pod of `helm test` under a service account of their own, instead of `default`
   createServiceAccount: false
-  # -- Who can reach the web UI. `port-forward`: no other pod. `cluster`: every pod, through the service. Empty: `port-forward`, unless you set a token, a host name or a way in, such as `ingress`; `helm upgrade` from 0.5.0 or earlier keeps `cluster`, and so do Argo CD and `helm template` without `compatibilityVersion`
+  # -- Who can reach the web UI. `port-forward`: no other pod. `cluster`: every pod, through the service. Empty: `port-forward`, unless you set a token, `allowedHosts`, `ingress`, `httpRoute` or `service.type`
   access: ""
   # -- Number of web UI pods, which are spread over the machines. With two, the death of a machine leaves one
   replicas: 2
@@ -318,12 +313,12 @@ ui:
   allowedHosts: []
   token:
     secret:
-      # -- Your Secret with a token of at least 16 characters that the web UI asks for. Empty: it asks for none
+      # -- Your Secret with a token of at least 16 characters that the web UI asks for. Required if more than a port-forward reaches the web UI
       name: ""
       # -- Its key
       key: token
-    # -- What needs the token: `write` (silences, forgetting a node, test notifications), or `all` (also reading)
-    scope: write
+    # -- What needs the token: `all`, or only `write` (silences, forgetting a node, test notifications). `none`: your own login guards the web UI, which then opens without a token
+    scope: all
   # -- `fatal`, `error`, `warn`, `info`, `debug` or `trace`
   logLevel: info
   # -- Environment variables, name to text or `{valueFrom: ...}`. They override those of the chart
@@ -366,7 +361,7 @@ ui:
     # -- Number or percentage of pods, above 0
     maxUnavailable: 1
   service:
-    # -- `ClusterIP`, `NodePort` or `LoadBalancer`. Set `ui.token` before you expose it
+    # -- `ClusterIP`, `NodePort` or `LoadBalancer`. The last two need `ui.token`
     type: ClusterIP
     # -- Port of the service
     port: 8080
@@ -375,7 +370,7 @@ ui:
     # -- Annotations of the service
     annotations: {}
   ingress:
-    # -- Create an Ingress. Put a login in front of it
+    # -- Create an Ingress. Needs `ui.token`
     enabled: false
     # -- Ingress class; empty: the default of the cluster
     className: ""
@@ -386,7 +381,7 @@ ui:
     # -- `tls` of the Ingress
     tls: []
   httpRoute:
-    # -- Create an HTTPRoute of the Gateway API. Put a login in front of it
+    # -- Create an HTTPRoute of the Gateway API. Needs `ui.token`
     enabled: false
     # -- Annotations of the HTTPRoute
     annotations: {}
@@ -417,7 +412,7 @@ certificates:
     duration: 87600h
   # -- Common name of all certificates of nodes and web UI, for an issuer that needs one, such as Vault or Venafi
   commonName: ""
-  # -- Validity of a certificate of one pod (`request`, `files`), 1m to 8760h. Renewal is after two thirds, and cert-manager may then be down for a quarter of this time. A stolen key is valid for as long (SECURITY.md). Empty: 720h for a new or pinned installation; an upgrade from 0.6.0 or earlier keeps 24h
+  # -- Validity of a certificate of one pod (`request`, `files`), 1m to 8760h. Renewal is after two thirds, and cert-manager may then be down for a quarter of this time. A stolen key is valid for as long (SECURITY.md). Empty: 720h
   duration: ""
   # -- Validity of a certificate in a Secret (`shared`, web UI, anchors of the roots), at least 1h. Renewal is after two thirds
   secretDuration: 720h
@@ -485,8 +480,8 @@ monitoring:
     labels: {}
     # -- Labels of every alert; `severity` overrides that of the chart
     alertLabels: {}
-    # -- `cause`: an alert name for each cause, such as `StarlingRaidDegraded`. `shared`: most causes are `StarlingFinding`, so that one critical finding can inhibit all warnings. Empty: `shared` with `monitoring.rules.enabled`, otherwise `cause`
-    alertNames: ""
+    # -- `cause`: an alert name for each cause, such as `StarlingRaidDegraded`. `shared`: most causes are `StarlingFinding`, so that one critical finding can inhibit all warnings.
+    alertNames: cause
     # -- Address of a copy of the folder `docs`, for the annotation `runbook_url`
     manualUrl: ""
   dashboard:
@@ -503,10 +498,10 @@ monitoring:
 networkPolicy:
   # -- Create network policies that allow only the traffic that Starling needs
   enabled: false
-  # -- Let the nodes open TCP connections to all pods, and to the ports 80 and 443 of any address, for sites, checks and metrics. With `false`, no site is watched unless you set `node.entrances` and `extraEgress`. null: `true` for a new or pinned installation; an upgrade keeps its policy
-  allowProbes: null
-  # -- Restrict the nodes' API port to the web UI, `helm test` and `apiFrom`, even if `enabled` is false. Otherwise a pod with a gateway certificate could read the network's topology
-  guardApi: true
+  # -- Let the nodes open TCP connections to all pods, and to the ports 80 and 443 of any address, for sites, checks and metrics. With `false`, no site is watched unless you set `node.entrances` and `extraEgress`.
+  allowProbes: true
+  # -- Restrict the nodes' API port to the web UI, `helm test` and `apiFrom`, even if `enabled` is false. That policy admits every source to the nodes' other ports, also where your own policy has closed them
+  guardApi: false
   # -- Sources of gossip outside this release, as `from` of a NetworkPolicy
   gossipFrom: []
   # -- Destinations of gossip outside this release, as `to` of a NetworkPolicy, at port 9740 and the ports in `node.extraSeeds`

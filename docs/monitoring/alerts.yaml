@@ -12,7 +12,7 @@ groups:
       - alert: StarlingFinding
         expr: |-
           max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause!~"missing|filesystem-full|memory-used|cut-off"}
+            starling_finding{job=~"starling|starling-network",quiet="false",cause!~"cluster-dns|cluster-services|cluster-api-server|cluster-slow|cluster-unreliable|cluster-upstream-dns|cluster-kube-proxy|cluster-control-plane|cluster-egress|source-failed|certificate-expiring|restart-blocked|gateway-certificate-expiring|no-data|rule-doubtful|rules-invalid|rule-unmatched|more-conditions|filesystem-full|filesystem-filling|inodes-used|filesystem-read-only|filesystem-errors|disk-stalled|mount-unusable|raid-degraded|raid-inactive|memory-used|memory-pressure|out-of-memory|cpu-busy|io-pressure|network-errors|temperature|no-longer-watched|memory-limit|unit-failed|unit-throttled|unit-failed-minor|container-crash-loop|container-throttled|pod-evicted|port-closed|port-gone|port-stalled|unit-restarting|unit-cycling|mount-missing|mount-gone|mount-failing|route-missing|dns-failing|dns-unreliable|dns-slow|dns-public-names|link-slowed|dependency-unreachable|service-ended|machine-not-ready|machine-condition|kubelet-disk|kubelet-disk-full|machine-without-node|missing|shut-down|certificate-expired|certificate-untrusted|own-certificate-expired|certificates-not-renewed|silent|cut-off|waiting-for-peer|no-seed|connection-flapping|overloaded|name-shared|key-shared|clock|unreadable|catching-up|records-rejected|network-loss|network-delay|network-cut|network-mtu|zone-unreachable|feature-failed|state-unsaved|notifications-failing|no-sender|too-few-senders|receiver-lost|running-out|disk-growing|kernel-refusals|kernel-limit|process-limit|swap-full|swap-thrashing|cpu-steal|cpu-throttled|memory-errors|bond-degraded|zfs-pool-full|crash-loop|revoked|check-down|check-changed|check-unseen|check-unreliable|check-slow|check-partial|check-unknown|check-certificate-expiring|site-blocked|sites-broken-from-start|route-broken|controller-unreachable|uplink-down|probers-failing|requests-failing|requests-rejected|requests-slow|job-failed|job-overdue|job-misconfigured|job-interrupted|job-hanging|policy-invalid|policy-lapsed|policy-edit-lost|setting-lapsed|policy-doubtful|mute-added|silenced-everywhere|workload-down|service-unreachable|service-unserved|service-suspected|cronjob-failing|rollout-stuck|pods-cannot-start|service-waiting|service-errors|service-crowded|service-frozen|container-down|container-unhealthy"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
               starling:target_node:timestamp{job=~"starling|starling-network"}
@@ -168,3 +168,2020 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} reaches no node"
           description: Neither the designated node nor those that open pages show respond, so the pages have no new data. The log of the instance has the reason.
+      - alert: StarlingClusterDns
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cluster-dns"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: On all machines, check the CoreDNS pods in `kube-system`. On one machine, check its firewall, its conntrack table and its local DNS cache.
+      - alert: StarlingClusterServices
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cluster-services"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check kube-proxy on the machine, or the network plugin that replaces kube-proxy.
+      - alert: StarlingClusterApiServer
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cluster-api-server"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: On all machines, check the control plane and etcd. On one machine, check its route and firewall to the control plane.
+      - alert: StarlingClusterSlow
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cluster-slow"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: For the API server, check the disks of etcd and the clients with most requests. For DNS, check the CPU limit of CoreDNS.
+      - alert: StarlingClusterUnreliable
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cluster-unreliable"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look for one bad replica behind the Service, for packet loss, and for a full conntrack table.
+      - alert: StarlingClusterUpstreamDns
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cluster-upstream-dns"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check the servers in `forward` of the Corefile. If the cluster has no outside DNS any more, restart the pods of Starling.
+      - alert: StarlingClusterKubeProxy
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cluster-kube-proxy"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read the log of kube-proxy, and restart it. If you have removed kube-proxy, restart the pods of Starling.
+      - alert: StarlingClusterControlPlane
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cluster-control-plane"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "If nothing can be written, run `etcdctl alarm list`: etcd may be full. Otherwise read the log of the named component."
+      - alert: StarlingClusterEgress
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cluster-egress"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look for a new NetworkPolicy in the namespace of Starling. If there is none, the whole control plane or its network is down.
+      - alert: StarlingSourceFailed
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="source-failed"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: The finding names the source and the reason. Repair the source, or remove it from the settings.
+      - alert: StarlingCertificateExpiring
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="certificate-expiring"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look for renewal errors in the log of the node. On a host, renew the certificate with a new invitation, or run `starling replace-root` if the finding names the root. After the renewal of an intermediate, a pod gets it with its next certificate, or at once if you delete the pod.
+      - alert: StarlingRestartBlocked
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="restart-blocked"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Repair the file that the finding names, and do not restart the node before. It reads its files every 30 s.
+      - alert: StarlingGatewayCertificateExpiring
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="gateway-certificate-expiring"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Invite the host again, with `--page`.
+      - alert: StarlingNoData
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="no-data"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check the job or exporter that writes the series. If the series is gone for good, add it to `except` of the rule.
+      - alert: StarlingRuleDoubtful
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="rule-doubtful"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: The finding says what is doubtful. Correct the rules file.
+      - alert: StarlingRulesInvalid
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="rules-invalid"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Correct the line that the finding names. The node will not start again with an invalid file.
+      - alert: StarlingRuleUnmatched
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="rule-unmatched"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Compare the metric and `where` of the rule with the output of `starling rules`.
+      - alert: StarlingMoreConditions
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="more-conditions"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "`starling rules --from <node> --all` lists every condition."
+      - alert: StarlingFilesystemFilling
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="filesystem-filling"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find the files that grow, often logs or backups. Rotate those files, or enlarge the file system.
+      - alert: StarlingInodesUsed
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="inodes-used"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "Find directories with many small files: `du -x --inodes <mount point> | sort -n | tail`."
+      - alert: StarlingFilesystemReadOnly
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="filesystem-read-only"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look for I/O errors in `dmesg`. Check the disk and run `fsck` before you mount the file system for writing.
+      - alert: StarlingFilesystemErrors
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="filesystem-errors"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check the disk with `smartctl -a`, make a backup, and then check the file system.
+      - alert: StarlingDiskStalled
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="disk-stalled"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read `dmesg`, and check the disk or its storage service. `dmsetup info` shows a suspended volume.
+      - alert: StarlingSourceFailed
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="mount-unusable"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+          cause: mount-unusable
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "`findmnt <mount point>` names the server or the device. Check that server, and the network path to it."
+      - alert: StarlingRaidDegraded
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="raid-degraded"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find the disk with `mdadm --detail <array>`, and replace the disk.
+      - alert: StarlingRaidInactive
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="raid-inactive"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look at `mdadm --detail <array>`. Assemble the array, or remove it with `mdadm --stop <array>`.
+      - alert: StarlingMemoryPressure
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="memory-pressure"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Stop or limit the largest consumer of memory, or add memory.
+      - alert: StarlingOutOfMemory
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="out-of-memory"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "`journalctl -k -g oom` names the killed processes. Check that they run again, and limit the largest consumer."
+      - alert: StarlingCpuBusy
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cpu-busy"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find the busiest process with `top`. If the load is intended, switch this rule off for the machine.
+      - alert: StarlingIoPressure
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="io-pressure"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find the busy disk with `iostat -x 1`, and the process with `iotop`. Look for disk errors in `dmesg`.
+      - alert: StarlingNetworkErrors
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="network-errors"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find the interface with `ip -s link`. Check its cable, its switch port and its duplex setting.
+      - alert: StarlingTemperature
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="temperature"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check the fans, the air flow and the temperature of the room.
+      - alert: StarlingNoLongerWatched
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="no-longer-watched"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "`starling doctor` lists each loss with its remedy."
+      - alert: StarlingMemoryLimit
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="memory-limit"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Raise the memory limit of the workload, or find out why the workload grows.
+      - alert: StarlingUnitFailed
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-failed"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read `systemctl status <unit>`. Restart the unit, or clear the failure with `systemctl reset-failed <unit>`.
+      - alert: StarlingUnitThrottled
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-throttled"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Raise or remove `CPUQuota`, unless the unit is meant to run slowly.
+      - alert: StarlingUnitFailedMinor
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-failed-minor"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: If the unit matters, read `journalctl -u <unit>`. `systemctl reset-failed` clears the finding.
+      - alert: StarlingContainerCrashLoop
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="container-crash-loop"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read `kubectl logs --previous` of the container.
+      - alert: StarlingContainerThrottled
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="container-throttled"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Raise or remove the CPU limit, unless the pod is meant to run slowly.
+      - alert: StarlingPodEvicted
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="pod-evicted"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "`kubectl get events --all-namespaces --field-selector reason=Evicted` names the resource."
+      - alert: StarlingPortClosed
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="port-closed"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Start the service, and read its log. If the port is gone on purpose, run `starling retire <node> <port>`.
+      - alert: StarlingPortGone
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="port-gone"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check `docker ps -a` or the program. If the port is gone on purpose, run `starling retire <node> <port>`.
+      - alert: StarlingPortStalled
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="port-stalled"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check whether the service is frozen, crashing, overloaded or out of file descriptors. `ss -ltnp` shows its address and queue.
+      - alert: StarlingUnitRestarting
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-restarting"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read `journalctl -u <unit>` to find out why the service ends. With `RestartSec=0`, a worker with runs below 20 s looks the same; exclude its unit with `except`.
+      - alert: StarlingUnitCycling
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-cycling"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read `journalctl -u <unit>`. If the service ends by design, exclude the unit from the rule with `except`.
+      - alert: StarlingMountMissing
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="mount-missing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Mount the file system. If the mount is gone on purpose, run `starling retire <node> <mount point>`.
+      - alert: StarlingMountGone
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="mount-gone"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check `zfs list`. If the dataset is gone on purpose, run `starling retire <node> <mount point>`.
+      - alert: StarlingMountFailing
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="mount-failing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read `dmesg`, and check the disk. Then unmount the file system, repair it and mount it again.
+      - alert: StarlingRouteMissing
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="route-missing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check `ip route` and the DHCP client. If the route is gone on purpose, run `starling retire <node> route`.
+      - alert: StarlingDnsFailing
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="dns-failing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check /etc/resolv.conf and its name servers. If DNS is gone on purpose, run `starling retire <node> dns`.
+      - alert: StarlingDnsUnreliable
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="dns-unreliable"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look for packet loss on the way to the name servers, and for a rate limit or overload there.
+      - alert: StarlingDnsSlow
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="dns-slow"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check whether the first name server in /etc/resolv.conf is dead or overloaded.
+      - alert: StarlingDnsPublicNames
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="dns-public-names"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check the forwarders of the name servers, and their access to the internet.
+      - alert: StarlingLinkSlowed
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="link-slowed"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check the cable and the switch port. To accept the new speed, run `starling retire <node> <interface>`.
+      - alert: StarlingDependencyUnreachable
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="dependency-unreachable"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: If other clients still reach the port, check the firewalls and routes of the named machines. If the server is gone on purpose, change or stop the client. The log of a client names an outside server.
+      - alert: StarlingServiceEnded
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="service-ended"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Start the service again with `systemctl start <unit>`.
+      - alert: StarlingMachineNotReady
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="machine-not-ready"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read `kubectl describe node <machine>`, and check the kubelet and the container runtime.
+      - alert: StarlingMachineCondition
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="machine-condition"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "`kubectl describe node <machine>` shows the message of the condition."
+      - alert: StarlingKubeletDisk
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="kubelet-disk"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: If unused images fill the disk, nothing needs to be done. Otherwise free space or enlarge the disk.
+      - alert: StarlingKubeletDiskFull
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="kubelet-disk-full"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Free space or enlarge the disk. If your kubelet has other thresholds, change the rule.
+      - alert: StarlingMachineWithoutNode
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="machine-without-node"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: The finding gives the reason. `kubectl describe pod` shows why the Starling pod of the machine does not start.
+      - alert: StarlingShutDown
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="shut-down"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Start the machine or its node. If the machine is gone for good, run `starling forget <node>`.
+      - alert: StarlingCertificateExpired
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="certificate-expired"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Give the node a new certificate, and find out why the renewal failed.
+      - alert: StarlingCertificateUntrusted
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="certificate-untrusted"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Install its invitation from `starling replace-root`, or renew its certificate. If the machine is gone for good, run `starling forget <node>`.
+      - alert: StarlingOwnCertificateExpired
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="own-certificate-expired"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check the clock. On a host, renew the certificate with a new invitation, or run `starling replace-root` if the finding names the root. On Kubernetes, repair cert-manager.
+      - alert: StarlingCertificatesNotRenewed
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="certificates-not-renewed"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check that cert-manager and its webhook run, and read `kubectl describe certificaterequests` in the namespace of Starling. The nodes renew their certificates and reconnect by themselves.
+      - alert: StarlingSilent
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="silent"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "Wait a few seconds: the node either returns or is reported as missing."
+      - alert: StarlingWaitingForPeer
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="waiting-for-peer"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Invite the other seeds. If they run already, read the log of the node for failed dials, and check the firewall for the gossip port, for both UDP and TCP. If the seed is this host behind address translation, set `STARLING_ADVERTISE` to that address.
+      - alert: StarlingNoSeed
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="no-seed"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Start a seed, or name two or three running hosts with `starling seeds`. On a seed behind address translation, set `STARLING_ADVERTISE` to its public address.
+      - alert: StarlingConnectionFlapping
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="connection-flapping"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check whether another device uses the IP address of the machine (`arping -D`). Then check its cable, switch port or wireless link.
+      - alert: StarlingOverloaded
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="overloaded"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "Look at `top` and `vmstat 1` on the machine: at its largest consumers, at swapping, and at time stolen by the hypervisor."
+      - alert: StarlingNameShared
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="name-shared"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Give each machine its own host name, or set `STARLING_NAME`.
+      - alert: StarlingKeyShared
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="key-shared"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Stop one process, and give it an empty data directory. If nobody made a copy, treat the key as stolen.
+      - alert: StarlingClock
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="clock"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check the time synchronization of the machine with `timedatectl` or `chronyc tracking`.
+      - alert: StarlingUnreadable
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="unreadable"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Run the same version of Starling on both nodes.
+      - alert: StarlingCatchingUp
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="catching-up"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Wait, or ask another node.
+      - alert: StarlingRecordsRejected
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="records-rejected"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: The finding gives the reason and the next step. The log of the node names the sender.
+      - alert: StarlingNetworkLoss
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="network-loss"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: For one node, check its cable, its switch port and its interface errors. For zones, check the line between them.
+      - alert: StarlingNetworkDelay
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="network-delay"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look for a saturated line or a changed route, for example with `mtr`.
+      - alert: StarlingNetworkCut
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="network-cut"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check firewalls and routes between the nodes, in both directions.
+      - alert: StarlingNetworkMtu
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="network-mtu"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Compare the MTU of the interfaces and tunnels on the path, and check that ICMP is not blocked.
+      - alert: StarlingZoneUnreachable
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="zone-unreachable"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check the power and the uplink of that place.
+      - alert: StarlingFeatureFailed
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="feature-failed"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: The log of the node has the stack trace. Please report the error as a bug.
+      - alert: StarlingStateUnsaved
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="state-unsaved"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Free room on the disk of `STARLING_DATA_DIR`, correct its rights, or check why the disk does not answer. The log of the node has the error.
+      - alert: StarlingNotificationsFailing
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="notifications-failing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: The finding gives the reason. Correct the address or the network path, then run `starling notify test`.
+      - alert: StarlingNoSender
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="no-sender"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Start one of those nodes, invite a host with `--sender`, or set `STARLING_NOTIFY` on another node. If you want no notifications, run `starling mute --rule no-sender`.
+      - alert: StarlingTooFewSenders
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="too-few-senders"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Invite another host with `--sender`, or set `STARLING_NOTIFY` on it. If one sender is enough, run `starling mute --rule too-few-senders`.
+      - alert: StarlingReceiverLost
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="receiver-lost"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Add the address to `STARLING_NOTIFY` on a running machine. If the receiver is no longer needed, run `starling mute --rule receiver-lost:NAME`.
+      - alert: StarlingRunningOut
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="running-out"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find what grows. Restart a service that leaks, delete or rotate files, or raise the limit.
+      - alert: StarlingDiskGrowing
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="disk-growing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: If no backup, copy or image pull explains the growth, find what writes to the disk.
+      - alert: StarlingKernelRefusals
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="kernel-refusals"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look for a flood, or raise the limit with `sysctl`. docs/detect/resources.md names the setting of each limit.
+      - alert: StarlingKernelLimit
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="kernel-limit"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find what uses the resource, or raise the limit with `sysctl`. docs/detect/resources.md names the setting of each limit.
+      - alert: StarlingProcessLimit
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="process-limit"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look for a leak, or raise `LimitNOFILE` or `TasksMax` of the service.
+      - alert: StarlingSwapFull
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="swap-full"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find the process that uses most memory, or add memory or swap space.
+      - alert: StarlingSwapThrashing
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="swap-thrashing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find the process that uses most memory, or add memory.
+      - alert: StarlingCpuSteal
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cpu-steal"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "Check the load of the physical host, or the CPU credits of a burstable instance. Move or enlarge the machine. If a burstable instance is throttled by design, give the rule a longer `over`: a node recognizes only the instances of Amazon EC2 from T3 on."
+      - alert: StarlingCpuThrottled
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cpu-throttled"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: If services are slow, check the CPU credits of the instance or the load of the physical host.
+      - alert: StarlingMemoryErrors
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="memory-errors"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find the module with `edac-util` or `ras-mc-ctl --error-count`, and replace the module.
+      - alert: StarlingBondDegraded
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="bond-degraded"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check the cable and the switch port of the link. `/proc/net/bonding` has the details.
+      - alert: StarlingZfsPoolFull
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="zfs-pool-full"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Run `zfs list -o space`. Delete data or snapshots, or add disks to the pool.
+      - alert: StarlingCrashLoop
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="crash-loop"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read the end of the log before the last crash. Check the memory limit of the process, and the power of the machine.
+      - alert: StarlingRevoked
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="revoked"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: To let the machine return, run `starling leave` on it and join with a new invitation.
+      - alert: StarlingCheckDown
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-down"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: The finding names the phase that failed. `starling checks <name>` shows the result from each machine.
+      - alert: StarlingCheckChanged
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-changed"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: If you have meant the change, do nothing, or remove the route that is left behind. Otherwise treat the finding as an outage.
+      - alert: StarlingCheckUnseen
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-unseen"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Visit the site. If it works, admit Starling's pods to the backend. Or add a check of the public address with `starling check add`, and annotate the route with `starling.entrance=off`.
+      - alert: StarlingCheckUnreliable
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-unreliable"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look for one broken replica behind a load balancer, or for overload. `unreliable` in the check sets another limit.
+      - alert: StarlingCheckSlow
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-slow"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look at the load of the service and at what it needs. `slow` in the check sets a fixed limit.
+      - alert: StarlingCheckPartial
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-partial"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look for a firewall, a route or a DNS server that differs for the named machine or zone.
+      - alert: StarlingCheckUnknown
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-unknown"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: If the state lasts, compare `on` of the check with the labels of the nodes, and look at `STARLING_CHECKS` and `starling policy`.
+      - alert: StarlingCheckCertificateExpiring
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="check-certificate-expiring"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Renew the certificate, and make the server load the new certificate.
+      - alert: StarlingSiteBlocked
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="site-blocked"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look at the firewall of the machine and of its provider. If you have closed the port on purpose, admit the named machines, or mute the finding.
+      - alert: StarlingSitesBrokenFromStart
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="sites-broken-from-start"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Repair or remove the sites. A site that has never worked sends no further message.
+      - alert: StarlingRouteBroken
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="route-broken"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Compare the backend of the object with `kubectl get service`.
+      - alert: StarlingControllerUnreachable
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="controller-unreachable"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look at the pods and the endpoints of that Service.
+      - alert: StarlingUplinkDown
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="uplink-down"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look at the router, the firewall and the provider of the probing machines.
+      - alert: StarlingProbersFailing
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="probers-failing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look at the DNS, the routes and the firewall of these nodes. If they are isolated on purpose, set `STARLING_CHECKS=false` on them.
+      - alert: StarlingRequestsFailing
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="requests-failing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look for the failing paths in the router's access log. `STARLING_REQUESTS_CRITICAL` sets the share that is critical.
+      - alert: StarlingRequestsRejected
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="requests-rejected"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "Look for these statuses in the router's access log, and undo the change if it was a mistake. If the answers are intended, do nothing: their share counts as usual after an hour."
+      - alert: StarlingRequestsSlow
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="requests-slow"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look at the load of the application, and at what it waits for.
+      - alert: StarlingJobFailed
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="job-failed"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read the output of the job, and run the job again. `starling job <name> --retire` removes a job for good.
+      - alert: StarlingJobOverdue
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="job-overdue"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find out whether the job hangs, or its cron entry or timer no longer runs. `starling job <name> --retire` removes a job for good.
+      - alert: StarlingJobMisconfigured
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="job-misconfigured"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Correct the cron entry or timer. The standard error of a run explains the mistake.
+      - alert: StarlingJobInterrupted
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="job-interrupted"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find out what killed the run, and run the job again. The finding resolves when a later run ends.
+      - alert: StarlingJobHanging
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="job-hanging"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find out what the run waits for, or raise `--max-duration`. Starling never stops a run.
+      - alert: StarlingPolicyInvalid
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="policy-invalid"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Correct the line that the finding names, or upgrade the nodes. `starling policy` shows what is in force.
+      - alert: StarlingPolicyLapsed
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="policy-lapsed"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Save the text with `starling policy`, read it, and sign it with `starling apply`. If the key was stolen, apply your own copy instead.
+      - alert: StarlingPolicyEditLost
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="policy-edit-lost"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Repeat the lost edit. `starling policy --lost --from NAME` prints the lost text from a machine that the finding names.
+      - alert: StarlingSettingLapsed
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="setting-lapsed"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: If you still need the setting, repeat `starling revoke`, `starling seeds` or `starling page`. A revocation is needless once its root is no longer trusted. If the list of silences is full, use one silence for a label instead of many for machines. For a lost rule, correct its `on`, or the labels and the rules file of the host.
+      - alert: StarlingPolicyDoubtful
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="policy-doubtful"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Correct the item that the finding names. `starling apply <file> --dry-run` lists all doubts.
+      - alert: StarlingMuteAdded
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="mute-added"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: If nobody intended that, run `starling mute remove` with its name, and `starling sign-out`.
+      - alert: StarlingSilencedEverywhere
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="silenced-everywhere"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: If nobody intended that, run `starling silence cancel` with the id, and check the member that asked for it.
+      - alert: StarlingWorkloadDown
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="workload-down"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read the events of its pods with `kubectl describe pod`. After a rollout, `kubectl rollout history` or `helm history` lists the revisions to go back to.
+      - alert: StarlingServiceUnreachable
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="service-unreachable"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check the network policies of both namespaces, and the address and port that the caller is configured with.
+      - alert: StarlingServiceUnserved
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="service-unserved"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Compare the selector and `targetPort` of the Service with its pods, or scale the workload up.
+      - alert: StarlingServiceSuspected
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="service-suspected"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read the log of a caller. Look for a changed password, a full database or a reached limit of the server.
+      - alert: StarlingCronjobFailing
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cronjob-failing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read the log of its last pod. `kubectl get jobs` lists the runs.
+      - alert: StarlingRolloutStuck
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="rollout-stuck"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read the events of the new pods with `kubectl describe pod`. `kubectl rollout history` or `helm history` lists the revisions to go back to.
+      - alert: StarlingPodsCannotStart
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="pods-cannot-start"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "`kubectl get events --all-namespaces --field-selector type=Warning` has the details. Cordon a machine that cannot start pods."
+      - alert: StarlingServiceWaiting
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="service-waiting"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "Ask the service what it is working on: look for a lock, a slow query, or a pool of threads or connections that is used up."
+      - alert: StarlingServiceErrors
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="service-errors"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read the log of the service from the start of the incident. The quoted line is masked and shortened.
+      - alert: StarlingServiceCrowded
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="service-crowded"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Ask the service for its limit of connections and for its clients, and stop the client that holds them.
+      - alert: StarlingServiceFrozen
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="service-frozen"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Continue the service with `systemctl kill -s CONT <unit>` or `systemctl thaw <unit>`, or restart it.
+      - alert: StarlingContainerDown
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="container-down"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read `docker logs` of the container. Start the container again, or remove it.
+      - alert: StarlingContainerUnhealthy
+        expr: |-
+          max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="container-unhealthy"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "`docker inspect` shows the last results of the health check under `State.Health`."

@@ -27,6 +27,7 @@ discovery: { endpointSlices: { enabled: true } }
 ui:
   replicas: 2
   targets: [{ name: far, url: "https://edge.example.org:9741" }]
+  token: { secret: { name: ui-token } }
   allowedHosts: [starling.example.org]
   service: { type: NodePort, nodePort: 30080, annotations: { note: text } }
   extraVolumes: [{ name: more, emptyDir: {} }]

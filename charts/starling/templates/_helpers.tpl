@@ -142,6 +142,19 @@ ipFamilyPolicy: PreferDualStack
 {{- uniq $ports | toYaml -}}
 {{- end -}}
 
+{{/*
+"true" if the cluster is known to lack an API. Takes a list: the root context, the API version. Only a cluster names its kinds, so `helm template` misses nothing.
+*/}}
+{{- define "starling.lacksApi" -}}
+{{- $apis := (index . 0).Capabilities.APIVersions -}}
+{{- if and ($apis.Has "apps/v1/Deployment") (not ($apis.Has (index . 1))) }}true{{ end -}}
+{{- end -}}
+
+{{/* The last sentence of an error that an upgrade may meet. */}}
+{{- define "starling.upgradeStep" -}}
+See "Required actions" of 0.10.0 in CHANGELOG.md.
+{{- end -}}
+
 {{/* Seconds of a duration such as 1h30m. */}}
 {{- define "starling.seconds" -}}
 {{- $seconds := 0 -}}

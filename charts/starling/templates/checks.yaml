@@ -1,16 +1,16 @@
 {{- /* Errors that the schema cannot detect. Renders nothing. */ -}}
 {{- $c := .Values.certificates -}}
 {{- $trust := $c.trust -}}
-{{- if and (include "starling.issuing" .) $c.requireCertManager (not (.Capabilities.APIVersions.Has "cert-manager.io/v1")) -}}
-{{- fail "This cluster has no cert-manager, which issues the certificates.\nInstall it once per cluster, then install this chart again:\n\n  helm install cert-manager oci://quay.io/jetstack/charts/cert-manager --namespace cert-manager --create-namespace --set crds.enabled=true,global.leaderElection.namespace=cert-manager --wait\n\nFor `helm template` add `--api-versions cert-manager.io/v1`, or set certificates.requireCertManager=false." -}}
+{{- if and (include "starling.issuing" .) $c.requireCertManager (include "starling.lacksApi" (list . "cert-manager.io/v1")) -}}
+{{- fail "This cluster has no cert-manager, which issues the certificates.\nInstall it once per cluster, then install this chart again:\n\n  helm install cert-manager oci://quay.io/jetstack/charts/cert-manager --namespace cert-manager --create-namespace --set crds.enabled=true,global.leaderElection.namespace=cert-manager --wait\n\nIf cert-manager is installed together with this chart, set certificates.requireCertManager=false." -}}
 {{- end -}}
 {{- $full := include "starling.fullname" . -}}
 {{- if not (regexMatch "^[a-z]([-a-z0-9]*[a-z0-9])?$" $full) -}}
 {{- fail (printf "fullnameOverride: %q is not a valid name for a Kubernetes Service; begin with a letter and use only lowercase letters, digits and hyphens" $full) -}}
 {{- end -}}
 {{- $m := .Values.monitoring -}}
-{{- if and (or $m.podMonitor.enabled $m.serviceMonitor.enabled $m.networkMonitor.enabled $m.rules.enabled) $m.requireOperator (not (.Capabilities.APIVersions.Has "monitoring.coreos.com/v1")) -}}
-{{- fail "This cluster has no Prometheus Operator, which monitoring.enabled, monitoring.podMonitor, monitoring.serviceMonitor, monitoring.networkMonitor and monitoring.rules need.\nInstall it first (kube-prometheus-stack includes it), or disable them.\n\nFor `helm template` add `--api-versions monitoring.coreos.com/v1`, or set monitoring.requireOperator=false." -}}
+{{- if and (or $m.enabled $m.podMonitor.enabled $m.serviceMonitor.enabled $m.networkMonitor.enabled $m.rules.enabled) $m.requireOperator (include "starling.lacksApi" (list . "monitoring.coreos.com/v1")) -}}
+{{- fail "This cluster has no Prometheus Operator, which monitoring.enabled, monitoring.podMonitor, monitoring.serviceMonitor, monitoring.networkMonitor and monitoring.rules need.\nInstall it first (kube-prometheus-stack includes it), or disable them.\n\nIf the operator is installed together with this chart, set monitoring.requireOperator=false." -}}
 {{- end -}}
 {{- if and (include "starling.authority" .) (not (has $c.ca.signer $c.ca.roots)) -}}
 {{- fail (printf "certificates.ca.signer: %q is not in certificates.ca.roots" $c.ca.signer) -}}
@@ -28,14 +28,8 @@
 {{- fail (printf "%s has no effect with node.telemetryOnly=true, whose nodes probe nothing, evaluate no rule and send no message. Remove one of the two values." $name) -}}
 {{- end -}}
 {{- end -}}
-{{- if regexMatch `^v?0\.[0-8]\.` (toString .Values.image.node.tag) -}}
-{{- fail (printf "node.telemetryOnly needs an image of release 0.9.0 or later, but image.node.tag is %s" .Values.image.node.tag) -}}
 {{- end -}}
-{{- end -}}
-{{- /* Earlier charts accepted these values, so an upgrade from them only warns in the notes. */ -}}
-{{- if or (include "starling.hasNewDefaults" .) .Values.node.telemetryOnly -}}
 {{- with include "starling.contradictions" . | fromJsonArray }}{{ fail (join "\n" .) }}{{ end -}}
-{{- end -}}
 {{- if and (include "starling.watchesEntrances" .) (not (include "starling.allowsProbes" .)) (not .Values.networkPolicy.extraEgress) -}}
 {{- fail "node.entrances: with networkPolicy.allowProbes=false, the network policy blocks every request to a site; allow the ingress controller in networkPolicy.extraEgress, or remove one of the two values" -}}
 {{- end -}}
@@ -77,30 +71,19 @@
 {{- if and .Values.node.podDisruptionBudget.enabled (eq .Values.node.kind "DaemonSet") -}}
 {{- fail "node.podDisruptionBudget.enabled: Kubernetes cannot compute maxUnavailable for a DaemonSet, and would refuse every eviction; disable it, or use node.kind=StatefulSet" -}}
 {{- end -}}
-{{- $existing := include "starling.findOwn" (list . "apps/v1" "StatefulSet" "") | fromJson -}}
-{{- if and $existing (eq .Values.node.kind "StatefulSet") (ne .Values.node.persistence.enabled (not (empty $existing.spec.volumeClaimTemplates))) -}}
+{{- $existing := and (eq .Values.node.kind "StatefulSet") (lookup "apps/v1" "StatefulSet" (include "starling.namespace" .) $full) -}}
+{{- if and $existing (ne .Values.node.persistence.enabled (not (empty $existing.spec.volumeClaimTemplates))) -}}
 {{- fail (printf "node.persistence.enabled: Kubernetes cannot change the volumes of an existing StatefulSet. Delete it without its pods, then upgrade again:\n\n  kubectl --namespace %s delete statefulset %s --cascade=orphan\n\ndocs/operate/kubernetes.md, \"Add volumes to an existing release\", has the steps after it." (include "starling.namespace" .) $full) -}}
 {{- end -}}
 {{- if and .Values.node.notify.addresses .Values.node.notify.secret.name -}}
 {{- fail "node.notify: set either addresses or secret.name" -}}
 {{- end -}}
-{{- if and (include "starling.isRenderedAsNew" .) (include "starling.usesExampleTopic" .) -}}
-{{- /* Argo CD renders an upgrade as an installation, and sees no cluster. Such an upgrade must keep the example topic of 0.5.0. */ -}}
-{{- $isNew := not (contains "/my-secret-topic" (join "," .Values.node.notify.addresses | lower)) -}}
-{{- if not $isNew }}{{ $isNew = include "starling.hasNewDefaults" . }}{{ end -}}
-{{- if $isNew -}}
+{{- /* services/cli/src/hosts/example-topic.ts has the same topics. */ -}}
+{{- if regexMatch "(?i)//ntfy\\.sh/(my-secret-topic|your-topic)($|[^-\\w])" (join "," .Values.node.notify.addresses) -}}
 {{- fail (printf "node.notify.addresses: the ntfy topic is the example of the manual, so everybody can read and write it. Use a random topic, such as ntfy:https://ntfy.sh/starling-%s" (randAlphaNum 24 | lower)) -}}
 {{- end -}}
-{{- end -}}
-{{- /* Earlier charts accepted these addresses. Only the installed Secret tells whether an address is new, so without a cluster the notes only warn. */ -}}
-{{- range $address := include "starling.addressesWithoutTopic" . | fromJsonArray -}}
-{{- $installed := include "starling.findOwn" (list $ "v1" "Secret" "-notify") | fromJson | dig "data" "addresses" "" | b64dec -}}
-{{- if and (include "starling.seesCluster" $) (not (regexMatch (printf `(^|[\s,;])%s($|[\s,;])` (regexQuoteMeta $address)) $installed)) -}}
-{{- fail (include "starling.topicRule" $) -}}
-{{- end -}}
-{{- end -}}
-{{- if and (eq .Values.ui.token.scope "all") (not .Values.ui.token.secret.name) -}}
-{{- fail "ui.token.scope: all needs ui.token.secret.name" -}}
+{{- if and (eq .Values.ui.token.scope "none") (include "starling.hasUiToken" .) -}}
+{{- fail "ui.token.scope: none means that the web UI has no token; remove the token, or choose the scope all or write" -}}
 {{- end -}}
 {{- if and .Values.ui.ingress.enabled (not .Values.ui.ingress.hosts) -}}
 {{- fail "ui.ingress.hosts: set at least one host" -}}
@@ -108,20 +91,22 @@
 {{- if and .Values.networkPolicy.enabled .Values.node.extraSeeds (not (or .Values.networkPolicy.gossipTo .Values.networkPolicy.extraEgress)) -}}
 {{- fail "networkPolicy.gossipTo: the network policy blocks the connections to node.extraSeeds; set the addresses of all nodes outside this release, such as [{ipBlock: {cidr: 192.0.2.0/24}}], or allow them in networkPolicy.extraEgress" -}}
 {{- end -}}
-{{- $outside := list -}}
-{{- if .Values.ui.ingress.enabled }}{{ $outside = append $outside "ui.ingress" }}{{ end -}}
-{{- if .Values.ui.httpRoute.enabled }}{{ $outside = append $outside "ui.httpRoute" }}{{ end -}}
-{{- if ne .Values.ui.service.type "ClusterIP" }}{{ $outside = append $outside (printf "ui.service.type=%s" .Values.ui.service.type) }}{{ end -}}
-{{- if and .Values.ui.enabled (eq (toString .Values.ui.access) "port-forward") -}}
+{{- $outside := include "starling.uiRoutes" . | fromJsonArray -}}
+{{- if and .Values.ui.enabled (include "starling.isUiPrivate" .) -}}
 {{- if $outside -}}
 {{- fail (printf "ui.access: port-forward blocks access through %s; set ui.access=cluster" (join ", " $outside)) -}}
 {{- end -}}
-{{- if include "starling.probesUiPort" . -}}
+{{- /* The kubelet sends probes to the pod's address, and not to its loopback address. */ -}}
+{{- if regexMatch `"port":("http"|8080)[,}]` (list .Values.ui.startupProbe .Values.ui.livenessProbe .Values.ui.readinessProbe | toJson) -}}
 {{- fail "ui.access: port-forward blocks the probes of the port 8080; let them use the port \"metrics\"" -}}
 {{- end -}}
 {{- if hasKey (default dict .Values.ui.env) "STARLING_GATEWAY_LISTEN" -}}
 {{- fail "ui.access: port-forward has no effect beside ui.env.STARLING_GATEWAY_LISTEN; remove that variable" -}}
 {{- end -}}
+{{- end -}}
+{{- $openings := include "starling.uiOpenings" . | fromJsonArray -}}
+{{- if and .Values.ui.enabled $openings (not (include "starling.hasUiToken" .)) (ne .Values.ui.token.scope "none") -}}
+{{- fail (printf "ui.token.secret.name: with %s, others can reach the web UI, so it needs a token. Create one:\n\n  kubectl --namespace %s create secret generic ui-token --from-literal=token=$(openssl rand -hex 32)\n\nThen set ui.token.secret.name=ui-token. If your own login guards the web UI, set ui.token.scope=none instead. %s" (join ", " $openings) (include "starling.namespace" .) (include "starling.upgradeStep" .)) -}}
 {{- end -}}
 {{- if and .Values.ui.enabled .Values.networkPolicy.enabled $outside (not .Values.networkPolicy.uiFrom) -}}
 {{- fail (printf "networkPolicy.uiFrom: the network policy blocks access through %s; set the allowed sources, such as the namespace of the ingress controller, or [{ipBlock: {cidr: 0.0.0.0/0}}]; for Cilium, see docs/operate/kubernetes.md" (join ", " $outside)) -}}

@@ -2,13 +2,12 @@
 import { describe, expect, it } from 'vitest';
 import {
   environmentOf,
-  everyApi,
   findObject,
   helmSkipReason,
   notes,
   objects,
   podSpecs,
-  renderInCluster,
+  renderBeside,
   template,
   valueAt,
 } from './helm.js';
@@ -41,7 +40,6 @@ describe.skipIf(helmSkipReason !== '')(`the access of the nodes${helmSkipReason}
 
   it.each([
     [['--set', 'node.access=full']],
-    [['--is-upgrade']],
     [['--set', 'node.mountHelper.runAsRoot=true']],
     [['--set', 'node.mountHelper.enabled=false']],
     [['--set', 'node.env.STARLING_TEXTFILES=/host/var/lib/metrics']],
@@ -52,14 +50,14 @@ describe.skipIf(helmSkipReason !== '')(`the access of the nodes${helmSkipReason}
 
   it('never includes the root if the level machine was chosen', () => {
     const values = 'node.access=machine,node.mountHelper.enabled=false,node.env.STARLING_TEXTFILES=/host/metrics';
-    expect(hostPathsWith('--is-upgrade', '--set', values)).toEqual(ofMachine);
+    expect(hostPathsWith('--set', values)).toEqual(ofMachine);
   });
 
   it.each(['baseline', 'restricted'])('must be the level pod in a namespace that enforces %s', (level) => {
     const labels = { 'pod-security.kubernetes.io/enforce': level };
     const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'demo', labels } };
-    expect(() => renderInCluster([namespace], [])).toThrow(`enforces the Pod Security level "${level}"`);
-    expect(() => renderInCluster([namespace], ['--set', 'node.access=pod'])).not.toThrow();
+    expect(() => renderBeside(namespace, [])).toThrow(`enforces the Pod Security level "${level}"`);
+    expect(() => renderBeside(namespace, ['--set', 'node.access=pod'])).not.toThrow();
   });
 
   it('can be limited to the objects of some namespaces', () => {
@@ -88,7 +86,7 @@ describe.skipIf(helmSkipReason !== '')(`the access of the nodes${helmSkipReason}
     ['rbac.limitToWorkloadNamespaces=true,node.workloadNamespaces={team-*}', 'without * and !'],
     ['node.access=full,node.hostAccess=false', 'node.access: full needs node.kind=DaemonSet and node.hostAccess=true'],
   ])('cannot be %s', (values, error) => {
-    expect(template([...everyApi, '--set', values])).toMatchObject({
+    expect(template(['--set', values])).toMatchObject({
       status: 1,
       stderr: expect.stringContaining(error),
     });

@@ -1,10 +1,10 @@
 /** From what nodes know, through their findings and expositions, to the alerts of the chart and of hosts. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { AsOf, Finding, NodeSummary } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { stringify } from 'yaml';
+import { parse, stringify } from 'yaml';
 import { finderViewOf, runFinders } from '../../../services/features/src/core/finder.js';
 import { meshFindings } from '../../../services/features/src/members/links/findings.js';
 import { mergeLostPlaces } from '../../../services/features/src/members/presence/lost-places.js';
@@ -13,21 +13,27 @@ import { findingsOf } from '../../../services/features/src/status-findings.js';
 import { selectFindings } from '../../../services/node/src/metrics/finding-selection.js';
 import { machineExposition, networkExposition } from '../../../services/node/src/metrics/network-exposition.js';
 import { findingOf } from '../../support/findings.js';
+import { alertNameOf } from '../../../services/features/src/core/alert-name.js';
 import { findObject, has, helmSkipReason, objects, root, run } from './helm.js';
 
 const skipReason = helmSkipReason || (has('promtool') ? '' : ' (skipped: no promtool on the PATH)');
 const folder = mkdtempSync(join(tmpdir(), 'starling-scenarios-'));
 const chartRules = join(folder, 'rules.yaml');
-const chartRulesByCause = join(folder, 'rules-by-cause.yaml');
 
 beforeAll(() => {
   if (skipReason !== '') return;
   const rule = findObject(objects(['--set', 'monitoring.rules.enabled=true']), 'PrometheusRule');
   writeFileSync(chartRules, stringify(rule['spec']));
-  const byCause = findObject(objects(['--set', 'monitoring.enabled=true']), 'PrometheusRule');
-  writeFileSync(chartRulesByCause, stringify(byCause['spec']));
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+/** Leaves out the alert of each cause that the input does not name. Such an alert cannot fire, and takes promtool most of its time. */
+function relevantRules(file: string, input: string): object {
+  type Group = { readonly rules: readonly { readonly expr: string }[] };
+  const { groups } = parse(readFileSync(file, 'utf8')) as { groups: Group[] };
+  const isRelevant = (expr: string): boolean => input.includes(/quiet="false",cause="(.*?)"/.exec(expr)?.[1] ?? '');
+  return { groups: groups.map((group) => ({ ...group, rules: group.rules.filter(({ expr }) => isRelevant(expr)) })) };
+}
 
 const time = '2026-01-01T00:00:00.000Z';
 
@@ -88,8 +94,8 @@ function own({ self, nodes, findings, isCutOff }: View, ...more: string[]): Scra
 }
 
 const down = (target: number | 'network'): Scrape => [String(target), 'up 0'];
-/** The answer of a release without findings. */
-const old = ([target, text]: Scrape): Scrape => [target, text.replaceAll(/^starling_finding.*$/gm, '')];
+/** The answer of a node with telemetry only. */
+const withoutFindings = ([target, text]: Scrape): Scrape => [target, text.replaceAll(/^starling_finding.*$/gm, '')];
 
 /** A number of evaluations, and the scrapes before each. */
 type Phase = readonly [count: number, ...scrapes: Scrape[]];
@@ -102,17 +108,15 @@ describe.skipIf(skipReason !== '').each([
   {
     name: 'the chart',
     rules: chartRules,
-    rulesByCause: chartRulesByCause,
     labelsOf: (target: string): string => `namespace="demo",pod="starling-${target}"`,
   },
   {
     name: 'hosts',
     rules: join(root, 'docs', 'monitoring', 'alerts.yaml'),
-    rulesByCause: join(root, 'docs', 'monitoring', 'alerts-by-cause.yaml'),
     labelsOf: (target: string): string =>
       `job="starling${target === 'network' ? '-network' : ''}",instance="starling-${target}"`,
   },
-])(`the alerts of $name${skipReason}`, ({ rules, rulesByCause, labelsOf }) => {
+])(`the alerts of $name${skipReason}`, ({ rules, labelsOf }) => {
   function samplesOf([target, text]: Scrape): [series: string, value: string][] {
     return [...text.matchAll(/^(\w+)(?:\{(.*)\})? (\S+)$/gm)].map(([, name, labels, value = '']) => [
       `${name}{${labelsOf(target)}${labels === undefined ? '' : `,${labels}`}}`,
@@ -121,7 +125,7 @@ describe.skipIf(skipReason !== '').each([
   }
 
   /** Name, severity and node or target of each alert that has fired, followed by `(ended)` unless it still fires. */
-  function alertsOf(phases: readonly Phase[], intervalMinutes = 1, ruleFile = rules): string[] {
+  function alertsOf(phases: readonly Phase[], intervalMinutes = 1): string[] {
     const steps = phases.flatMap(([count, ...scrapes]) =>
       Array<Map<string, string>>(count).fill(new Map(scrapes.flatMap(samplesOf))),
     );
@@ -137,6 +141,8 @@ describe.skipIf(skipReason !== '').each([
     };
     const file = join(folder, 'test.yaml');
     const tests = [{ interval, input_series: input, promql_expr_test: [query] }];
+    const ruleFile = join(folder, 'relevant.json');
+    writeFileSync(ruleFile, JSON.stringify(relevantRules(rules, JSON.stringify(input))));
     writeFileSync(file, stringify({ rule_files: [ruleFile], evaluation_interval: interval, tests }));
     // The test expects no samples, so promtool prints those that it got.
     const { status, stdout, stderr } = run('promtool', ['test', 'rules', file]);
@@ -159,12 +165,12 @@ describe.skipIf(skipReason !== '').each([
     ).toEqual([missing, 'StarlingPodSilent warning starling-network']);
   });
 
-  it('can have a name for each cause, with one alert for each problem', () => {
+  it('have a name for each cause, with one alert for each problem', () => {
     const problems = ['raid-degraded:md0', 'memory-used', 'a-rule-of-a-user'].map((id, i) =>
       node(2 + i, condition(id)),
     );
     const view = viewOf(host0, node(1, failed), ...problems);
-    expect(alertsOf([[5, network(view), own(view)]], 1, rulesByCause)).toEqual([
+    expect(alertsOf([[5, network(view), own(view)]])).toEqual([
       'StarlingFinding critical host-4',
       missing,
       'StarlingMemoryShort critical host-3',
@@ -182,7 +188,7 @@ describe.skipIf(skipReason !== '').each([
         [5, network(inGrace), own(inGrace), ...targets],
         [5, network(overdue), own(overdue), ...targets],
       ]),
-    ).toEqual(['StarlingFinding critical host-1']);
+    ).toEqual(['StarlingShutDown critical host-1']);
   });
 
   it('report a dead host once, also after days', () => {
@@ -210,7 +216,7 @@ describe.skipIf(skipReason !== '').each([
         [3, own(viewOf(first, second)), own(viewOf(second, first))],
         [5, own(view), down(1), down(2), ...(isNetworkScraped ? [network(view)] : [])],
       ]),
-    ).toEqual(['StarlingFinding critical west']);
+    ).toEqual(['StarlingZoneUnreachable critical west']);
   });
 
   it('report the only scraped node once when it is cut off', () => {
@@ -225,7 +231,7 @@ describe.skipIf(skipReason !== '').each([
     expect(alertsOf([before, [5, network(view), own(view), down(1)]])).toEqual([
       'StarlingNodeIsolated critical starling-0',
     ]);
-    expect(alertsOf([before, [5, old(network(view)), old(own(view)), down(1)]])).toEqual([
+    expect(alertsOf([before, [5, withoutFindings(network(view)), withoutFindings(own(view)), down(1)]])).toEqual([
       'StarlingPodSilent warning starling-1',
     ]);
   });
@@ -235,7 +241,7 @@ describe.skipIf(skipReason !== '').each([
     for (const scrapes of [
       [network(dead), own(dead), own(alone)],
       [network(alone), own(dead), own(alone)],
-      [network(dead), own(dead), own(alone)].map(old),
+      [network(dead), own(dead), own(alone)].map(withoutFindings),
     ])
       expect(alertsOf([before, [5, ...scrapes]])).toEqual(['StarlingNodeIsolated critical starling-1']);
   });
@@ -243,8 +249,8 @@ describe.skipIf(skipReason !== '').each([
   it('report certificates and shared keys of machines that are not scraped', () => {
     const view = viewOf(host0, node(1, condition('certificate-expiring')), node(2, { isKeyShared: true }));
     expect(alertsOf([[8, network(view), own(view)]])).toEqual([
-      'StarlingFinding critical host-1',
-      'StarlingFinding critical host-2',
+      'StarlingCertificateExpiring critical host-1',
+      'StarlingKeyShared critical host-2',
     ]);
   });
 
@@ -259,10 +265,10 @@ describe.skipIf(skipReason !== '').each([
         `starling_certificate_not_after_timestamp_seconds ${days * 86_400}`,
       ),
     ];
-    expect(alertsOf([withDaysLeft(60)])).toEqual(['StarlingFinding warning host-0']);
+    expect(alertsOf([withDaysLeft(60)])).toEqual(['StarlingCertificateExpiring warning host-0']);
     expect(alertsOf([withDaysLeft(60), withDaysLeft(13)])).toEqual([
       'StarlingCertificateExpires critical starling-0',
-      'StarlingFinding warning host-0 (ended)',
+      'StarlingCertificateExpiring warning host-0 (ended)',
     ]);
   });
 
@@ -288,13 +294,15 @@ describe.skipIf(skipReason !== '').each([
       const findings = runFinders([() => meshFindings([verdict as unknown as SettledVerdict], view)], view);
       return [3, network({ ...healthy, findings })];
     });
-    expect(alertsOf(phases)).toEqual([`StarlingFinding ${fault === 'cut' ? 'critical' : 'warning'} host-1`]);
+    expect(alertsOf(phases)).toEqual([
+      `${alertNameOf(`network-${fault}`)} ${fault === 'cut' ? 'critical' : 'warning'} host-1`,
+    ]);
   });
 
   it('keep one alert when another node takes the same name', () => {
     const sick = node(1, condition('raid-degraded:md0'));
     const views = [viewOf(host0, sick), viewOf(host0, sick, node(1, { id: 'id-9' }))];
-    expect(alertsOf(views.map((view) => [3, network(view)]))).toEqual(['StarlingFinding critical host-1']);
+    expect(alertsOf(views.map((view) => [3, network(view)]))).toEqual(['StarlingRaidDegraded critical host-1']);
   });
 
   it('do not fire for a planned removal, whose finding the node has dropped', () => {
@@ -303,10 +311,10 @@ describe.skipIf(skipReason !== '').each([
     expect(alertsOf([[5, own(view)]])).toEqual([]);
   });
 
-  it('report a dead machine that only old nodes export', () => {
-    expect(alertsOf([[5, old(network(dead)), old(own(dead))]])).toEqual([missing]);
-    expect(alertsOf([[5, old(network(dead)), own(dead)]])).toEqual([missing]);
-    expect(alertsOf([[5, old(own(dead))]])).toEqual(['StarlingNodeFailed warning']);
+  it('report a dead machine that only nodes without findings export', () => {
+    expect(alertsOf([[5, withoutFindings(network(dead)), withoutFindings(own(dead))]])).toEqual([missing]);
+    expect(alertsOf([[5, withoutFindings(network(dead)), own(dead)]])).toEqual([missing]);
+    expect(alertsOf([[5, withoutFindings(own(dead))]])).toEqual(['StarlingNodeFailed warning']);
   });
 
   it.each([condition('memory-used'), condition('filesystem-full:/var'), condition('raid-degraded:md0'), failed])(

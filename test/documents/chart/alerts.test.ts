@@ -4,16 +4,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { runsEverything } from '../../support/repetitions.js';
 import { valueAt, has, objects, findObject, root, run, helmSkipReason } from './helm.js';
 
 const skipReason = helmSkipReason || (has('promtool') ? '' : ' (skipped: no promtool on the PATH)');
 const folder = mkdtempSync(join(tmpdir(), 'starling-alerts-'));
 const rules = join(folder, 'rules.yaml');
+/** These values render only the alerts of alerts.yaml. alert-scenarios.test.ts has their copies for each cause. */
+const withOneName = ['--set', 'monitoring.rules.enabled=true,monitoring.rules.alertNames=shared'];
 
 beforeAll(() => {
   if (skipReason !== '') return;
-  const rule = findObject(objects(['--set', 'monitoring.rules.enabled=true']), 'PrometheusRule');
+  const rule = findObject(objects(withOneName), 'PrometheusRule');
   writeFileSync(rules, stringify(rule['spec']));
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -211,10 +212,7 @@ describe.skipIf(skipReason !== '')(`alerts${skipReason}`, () => {
   });
 
   it('all have a case in this file', () => {
-    const [group] = valueAt(
-      findObject(objects(['--set', 'monitoring.rules.enabled=true']), 'PrometheusRule'),
-      'spec.groups',
-    ) as {
+    const [group] = valueAt(findObject(objects(withOneName), 'PrometheusRule'), 'spec.groups') as {
       rules: { alert?: string }[];
     }[];
     expect(group?.rules.flatMap(({ alert }) => alert ?? []).sort()).toEqual(
@@ -337,7 +335,7 @@ describe.skipIf(!has('promtool'))('docs/monitoring/alerts.yaml', () => {
       );
     expect(fired(translate(healthySeries), '30m', plainRules)).toEqual([]);
     // Both files come from one source, so the last case of each alert shows whether its labels were translated.
-    for (const [name, trouble] of runsEverything ? alertCases : new Map(alertCases))
+    for (const [name, trouble] of new Map(alertCases))
       expect(firing(translate({ ...healthySeries, ...trouble }), plainRules)).toEqual([name]);
   });
 });

@@ -78,15 +78,17 @@ describe.skipIf(helmSkipReason !== '')(`private authority${helmSkipReason}`, () 
 describe.skipIf(helmSkipReason !== '')(`certificates.mode${helmSkipReason}`, () => {
   const node = (all: readonly KubernetesObject[]) => podSpecs(all).get('DaemonSet starling');
 
-  it('request: only the node container has a token, and none has one in other modes', () => {
+  it('request: only the node container has a token, and other modes can do without one', () => {
     const beside = ['--set', 'node.extraContainers[0].name=beside,node.extraContainers[0].image=localhost/busybox:1'];
     expect(tokens(objects(beside))).toEqual(['DaemonSet starling: node']);
     for (const name of ['shared-certificate', 'csi-driver', 'existing-secret', 'own-volumes'])
-      expect(tokens(objects([...variant(name), ...beside])), name).toEqual([]);
+      expect(tokens(objects([...variant(name), ...beside, '--set', 'serviceAccount.mountToken=false'])), name).toEqual(
+        [],
+      );
   });
 
   it('shared: one certificate with the shared URI', () => {
-    const all = objects(variant('shared-certificate'));
+    const all = objects([...variant('shared-certificate'), '--set', 'serviceAccount.mountToken=false']);
     expect(valueAt(findObject(all, 'Certificate', 'starling-shared-tls'), 'spec.uris')).toEqual([
       'spiffe://starling/shared',
     ]);

@@ -56,7 +56,11 @@ describe.skipIf(helmSkipReason !== '')(`discovery through the Kubernetes API${he
   });
 
   it('gives pods a token and access to the API server in every certificate mode', () => {
-    const shared = [...fixedSet, '--set', 'certificates.mode=shared', '--set', 'networkPolicy.enabled=true'];
+    const shared = [
+      ...fixedSet,
+      '--set',
+      'certificates.mode=shared,node.machineLabels=false,networkPolicy.enabled=true',
+    ];
     const egressOf = (args: readonly string[]) =>
       JSON.stringify(valueAt(findObject(objects(args), 'NetworkPolicy', 'starling'), 'spec.egress'));
     expect(tokens(objects(shared))).toEqual([]);

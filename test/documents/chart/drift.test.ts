@@ -8,7 +8,7 @@ import { linksKind } from '../../../services/features/src/members/links/record.j
 import { familyName } from '../../../services/node/src/metrics/prometheus-names.js';
 import { Machine, telemetryAt } from '../../../services/features/src/host/metrics/machine.fixture.js';
 import { metricNames, programMetrics } from '../tables.js';
-import { chart, everyApi, root, run, template, helmSkipReason } from './helm.js';
+import { chart, root, run, template, helmSkipReason } from './helm.js';
 
 const read = (...path: string[]) => readFileSync(join(root, ...path), 'utf8');
 
@@ -33,9 +33,11 @@ describe('without helm', () => {
 
   it('the schema has exactly the values of values.yaml', () => {
     const schema = JSON.parse(read('charts', 'starling', 'values.schema.json')) as Schema;
-    // Only a parent chart sets these two.
-    const { global, enabled, ...properties } = schema.properties ?? {};
-    expect([global, enabled]).not.toContain(undefined);
+    // Only a parent chart sets the first two. The chart ignores the third, and refuses `node.topologySpread` with advice.
+    const { global, enabled, compatibilityVersion, ...properties } = schema.properties ?? {};
+    const { topologySpread, ...ofNode } = properties['node']?.properties ?? {};
+    expect([global, enabled, compatibilityVersion, topologySpread]).not.toContain(undefined);
+    properties['node'] = { ...properties['node'], properties: ofNode };
     compare({ ...schema, properties }, parse(read('charts', 'starling', 'values.yaml')), '');
   });
 
@@ -144,7 +146,7 @@ describe.skipIf(helmSkipReason !== '')(`with helm${helmSkipReason}`, () => {
   });
 
   it('values-production.yaml renders', () => {
-    expect(template([...everyApi, '--values', `${chart}/values-production.yaml`])).toMatchObject({ status: 0 });
+    expect(template(['--values', `${chart}/values-production.yaml`])).toMatchObject({ status: 0 });
   });
 });
 

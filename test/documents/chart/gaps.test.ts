@@ -14,7 +14,6 @@ import {
   notes,
   objects,
   podSpecs,
-  renderInCluster,
   valueAt,
 } from './helm.js';
 
@@ -30,7 +29,6 @@ interface EgressRule {
   readonly ports: readonly { readonly port?: number; readonly protocol: string }[];
 }
 
-const pinned = ['--set', 'compatibilityVersion=0.7.0'];
 const read = (file: string): string => readFileSync(join(chart, file), 'utf8');
 const nodesIn = (all: readonly KubernetesObject[]) => {
   const pods = podSpecs(all);
@@ -85,9 +83,7 @@ function everyChange(): string[] {
     const states = choices ?? ([type].flat().includes('boolean') ? [true, false] : []);
     return states.flatMap((state) => (state === value || state === '' ? [] : `${path.join('.')}=${String(state)}`));
   };
-  return walk(schema, parse(read('values.yaml')), []).filter(
-    (change) => !/logLevel|^compatibilityVersion/.test(change),
-  );
+  return walk(schema, parse(read('values.yaml')), []).filter((change) => !change.includes('logLevel'));
 }
 
 /** The further values that a change needs, or without which the change has no effect. */
@@ -102,7 +98,7 @@ const companions: Readonly<Record<string, string>> = {
 
 describe.skipIf(helmSkipReason !== '')(`what the nodes watch${helmSkipReason}`, () => {
   it('is lost by no value without a gap that names the value, and each gap fits into its record', () => {
-    const everything = watchedIn(objects(pinned));
+    const everything = watchedIn(objects());
     expect(everything).toHaveLength(10);
     const costly: string[] = [];
     // The platform grants the rights with `rbac.create=false`, and the nodes report each right that they lack.
@@ -110,7 +106,7 @@ describe.skipIf(helmSkipReason !== '')(`what the nodes watch${helmSkipReason}`, 
     const withoutGap = ['rbac.create=false', 'node.telemetryOnly=true'];
     const changes = [...everyChange(), 'node.workloadNamespaces={shop}'].filter((one) => !withoutGap.includes(one));
     for (const change of changes) {
-      const values = [...pinned, '--set', [change, companions[change] ?? []].flat().join()];
+      const values = ['--set', [change, companions[change] ?? []].flat().join()];
       let all: KubernetesObject[];
       try {
         all = objects(values);
@@ -136,17 +132,15 @@ describe.skipIf(helmSkipReason !== '')(`what the nodes watch${helmSkipReason}`, 
 
   it('is all that the defaults watch with the values for production, in every mode of certificates', () => {
     const production = ['--values', join(chart, 'values-production.yaml')];
-    const everything = watchedIn(objects(pinned));
+    const everything = watchedIn(objects());
     expect(watchedIn(objects(production))).toEqual(everything);
     for (const file of ['csi-driver', 'own-volumes', 'shared-certificate', 'existing-secret', 'platform-issuer'])
-      expect(watchedIn(objects([...pinned, ...production, '--values', `${chart}/ci/${file}.yaml`])), file).toEqual(
-        everything,
-      );
+      expect(watchedIn(objects([...production, '--values', `${chart}/ci/${file}.yaml`])), file).toEqual(everything);
   });
 
   it('is in the notes if a value leaves something out', () => {
-    expect(notes(pinned)).not.toContain('unwatched');
-    expect(notes([...pinned, '--set', 'node.consumers=false,node.nodeSelector.pool=a'])).toMatch(
+    expect(notes()).not.toContain('unwatched');
+    expect(notes(['--set', 'node.consumers=false,node.nodeSelector.pool=a'])).toMatch(
       /node\.consumers=false: workloads, sites, containers\n +node\.nodeSelector: machines that get no pod/,
     );
   });
@@ -173,7 +167,7 @@ describe.skipIf(helmSkipReason !== '')(`node.telemetryOnly${helmSkipReason}`, ()
   const telemetryOnly = (...values: string[]) => ['--set', ['node.telemetryOnly=true', ...values].join()];
 
   it('gives the nodes their machines, and neither rights nor ways for anything else', () => {
-    const all = objects([...pinned, ...telemetryOnly('networkPolicy.enabled=true')]);
+    const all = objects(telemetryOnly('networkPolicy.enabled=true'));
     expect(environmentOf(nodesIn(all))).toMatchObject({ STARLING_TELEMETRY_ONLY: 'true', STARLING_HOST_ROOT: '/host' });
     expect(watchedIn(all)).toEqual(['disks', 'other namespaces', 'messages']);
     expect(findObject(all, 'ClusterRole')['rules']).toEqual([
@@ -183,22 +177,21 @@ describe.skipIf(helmSkipReason !== '')(`node.telemetryOnly${helmSkipReason}`, ()
   });
 
   it('sets nothing of which the nodes would warn', () => {
-    const values = telemetryOnly('ui.ingress.enabled=true', 'ui.ingress.hosts={a.example}', 'node.consumers=false');
+    const values = telemetryOnly(
+      'ui.ingress.enabled=true',
+      'ui.ingress.hosts={a.example}',
+      'ui.token.secret.name=t',
+      'node.consumers=false',
+    );
     const environment = environmentOf(nodesIn(objects(values)));
     expect(monitorSettingNames.filter((name) => `STARLING_${name}` in environment)).toEqual([]);
-  });
-
-  it('leads to the nodes of a new installation when it is removed', () => {
-    const { objects: installed } = renderInCluster([], telemetryOnly());
-    expect(nodesIn(renderInCluster(installed, ['--is-upgrade']).objects)).toEqual(nodesIn(objects(pinned)));
   });
 
   it.each([
     ['node.notify.addresses={https://a.example/}', 'node.notify.addresses has no effect'],
     ['policy.checks.shop=https://a.example/', 'policy has no effect'],
     ['node.workloads=notify', 'node.workloads=notify has no effect with node.telemetryOnly=true'],
-    ['image.node.tag=0.8.0', 'needs an image of release 0.9.0'],
-  ])('rejects %s, also in an upgrade', (value, message) => {
-    expect(() => objects(['--is-upgrade', ...telemetryOnly(value)])).toThrow(message);
+  ])('rejects %s', (value, message) => {
+    expect(() => objects(telemetryOnly(value))).toThrow(message);
   });
 });

@@ -14,9 +14,6 @@ export const variants = readdirSync(join(chart, 'ci')).map((file) => ({
   file: join(chart, 'ci', file),
 }));
 
-/** Options for a cluster that has everything that the chart can use. */
-export const everyApi = ['cert-manager.io/v1', 'monitoring.coreos.com/v1'].flatMap((api) => ['--api-versions', api]);
-
 export interface ProcessResult {
   readonly status: number | null;
   readonly stdout: string;
@@ -69,7 +66,7 @@ export function template(args: readonly string[], release = 'starling'): Process
 
 /** @throws with the error of helm if the chart does not render. */
 export function objects(args: readonly string[] = [], release = 'starling'): KubernetesObject[] {
-  const { status, stdout, stderr } = template([...everyApi, ...args], release);
+  const { status, stdout, stderr } = template(args, release);
   if (status !== 0) throw new Error(stderr);
   return parseObjects(stdout);
 }
@@ -106,7 +103,7 @@ export function renderAsSubchart(values: object): ProcessResult {
       JSON.stringify({ apiVersion: 'v2', name: 'above', version: '1.0.0', dependencies: [dependency] }),
     );
     writeFileSync(join(above, 'values.yaml'), JSON.stringify(values));
-    return run('helm', ['template', 'platform', above, '--namespace', 'demo', ...everyApi]);
+    return run('helm', ['template', 'platform', above, '--namespace', 'demo']);
   } finally {
     rmSync(above, { recursive: true });
   }
@@ -128,7 +125,6 @@ export function notes(args: readonly string[] = []): string {
       copy,
       '--namespace',
       'demo',
-      ...everyApi,
       '--show-only',
       'templates/shown.yaml',
       ...args,
@@ -140,36 +136,23 @@ export function notes(args: readonly string[] = []): string {
   }
 }
 
-/** What Helm prints and applies. */
-export interface Rendering {
-  readonly objects: readonly KubernetesObject[];
-  readonly notes: string;
-}
-
 /**
- * Renders a copy of the chart whose `lookup` finds the given objects, in a cluster that Helm can read.
+ * Renders a copy of the chart whose `lookup` finds the given object.
  * @throws with the error of helm
  */
-export function renderInCluster(installed: readonly KubernetesObject[], args: readonly string[]): Rendering {
+export function renderBeside(installed: KubernetesObject, args: readonly string[]): KubernetesObject[] {
   const copy = mkdtempSync(join(tmpdir(), 'starling-cluster-'));
   try {
     cpSync(chart, copy, { recursive: true });
-    const found = [...installed, { kind: 'ServiceAccount', metadata: { name: 'default' } }];
-    const byName = Object.fromEntries(found.map((object) => [`${object.kind} ${object.metadata.name}`, object]));
-    writeFileSync(join(copy, 'cluster.json'), JSON.stringify(byName));
-    const file = join(copy, 'templates', '_installation.tpl');
-    const standIn =
-      'dig (printf "%s %s" (index . 2) (index . 4)) dict ((index . 0).Files.Get "cluster.json" | fromJson)';
-    writeFileSync(file, readFileSync(file, 'utf8').replace(/lookup(?: \(index \. \d\)){4}/, standIn));
-    const text = readFileSync(join(chart, 'templates', 'NOTES.txt'), 'utf8');
-    const shown = `{{- define "notes" }}${text}{{ end }}\nkind: Notes\ntext: {{ include "notes" . | quote }}\n`;
-    writeFileSync(join(copy, 'templates', 'shown.yaml'), shown);
-    const options = ['--namespace', 'demo', ...everyApi, ...args];
-    const { status, stdout, stderr } = run('helm', ['template', 'starling', copy, ...options]);
+    const found = `(fromJson ${JSON.stringify(JSON.stringify(installed))})`;
+    const lookup = new RegExp(String.raw`\(lookup "\S+" "${installed.kind}" [^()]*\([^()]*\)[^()]*\)`);
+    for (const name of ['checks.yaml', 'node/_access.tpl']) {
+      const file = join(copy, 'templates', name);
+      writeFileSync(file, readFileSync(file, 'utf8').replace(lookup, found));
+    }
+    const { status, stdout, stderr } = run('helm', ['template', 'starling', copy, '--namespace', 'demo', ...args]);
     if (status !== 0) throw new Error(stderr);
-    const all = parseObjects(stdout);
-    const isNotes = ({ kind }: KubernetesObject): boolean => kind === 'Notes';
-    return { objects: all.filter((object) => !isNotes(object)), notes: String(all.find(isNotes)?.['text']) };
+    return parseObjects(stdout);
   } finally {
     rmSync(copy, { recursive: true });
   }

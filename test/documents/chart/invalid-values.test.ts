@@ -1,13 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { gatewayLimits } from '../../../services/gateway/src/gateway-limits.js';
-import { chart, everyApi, template, helmSkipReason } from './helm.js';
+import { chart, template, helmSkipReason } from './helm.js';
 
-const certManager = ['--api-versions', 'cert-manager.io/v1'];
+/** Helm learns the kinds of a cluster, and not only its API versions. */
+const bareCluster = ['--api-versions', 'apps/v1/Deployment'];
+const certManager = [...bareCluster, '--api-versions', 'cert-manager.io/v1'];
 
 /** Values, and what the error must name. */
 const invalidValues: readonly (readonly [readonly string[], RegExp])[] = [
   [['node.replica=5'], /replica.*not allowed/],
-  [['compatibilityVersion=0.6.0'], /compatibilityVersion.*0\.7\.0/],
   [['node.replicas=0'], /replicas/],
   [['node.kind=Deployment'], /kind/],
   [['node.connectionRatio=1.5'], /connectionRatio/],
@@ -85,17 +86,11 @@ const contradictions: readonly (readonly [readonly string[], string])[] = [
   ],
   [['serviceAccount.mountToken=false'], 'serviceAccount.mountToken: certificates.mode=request'],
   [
-    ['compatibilityVersion=0.7.0', 'node.workloads=notify', 'node.machineLabels=false'],
+    ['node.workloads=notify', 'node.machineLabels=false'],
     'node.workloads=notify has no effect with node.machineLabels=false',
   ],
-  [
-    ['compatibilityVersion=0.7.0', 'node.entrances=show', 'node.probes=false'],
-    'node.entrances=show has no effect with node.probes=false',
-  ],
-  [
-    ['compatibilityVersion=0.7.0', 'node.logs=true', 'node.access=pod'],
-    'node.logs=true has no effect with node.access=pod',
-  ],
+  [['node.entrances=show', 'node.probes=false'], 'node.entrances=show has no effect with node.probes=false'],
+  [['node.logs=true', 'node.access=pod'], 'node.logs=true has no effect with node.access=pod'],
   [
     ['networkPolicy.enabled=true', 'networkPolicy.allowProbes=false', 'node.entrances=notify'],
     'node.entrances: with networkPolicy.allowProbes=false',
@@ -125,15 +120,19 @@ const contradictions: readonly (readonly [readonly string[], string])[] = [
   [['node.podDisruptionBudget.enabled=true'], 'node.podDisruptionBudget.enabled'],
   [['networkPolicy.enabled=true', 'node.extraSeeds={edge.example:9740}'], 'networkPolicy.gossipTo'],
   [['ui.ingress.enabled=true'], 'ui.ingress.hosts'],
-  [['ui.httpRoute.enabled=true', 'ui.allowedHosts={a.example}'], 'ui.httpRoute.parentRefs'],
-  [['ui.httpRoute.enabled=true', 'ui.httpRoute.parentRefs[0].name=gateway'], 'ui.httpRoute.hostnames'],
+  [['ui.token.secret.name=t', 'ui.httpRoute.enabled=true', 'ui.allowedHosts={a.example}'], 'ui.httpRoute.parentRefs'],
   [
-    ['networkPolicy.enabled=true', 'ui.ingress.enabled=true', 'ui.ingress.hosts={a.example}'],
+    ['ui.token.secret.name=t', 'ui.httpRoute.enabled=true', 'ui.httpRoute.parentRefs[0].name=gateway'],
+    'ui.httpRoute.hostnames',
+  ],
+  [
+    ['networkPolicy.enabled=true', 'ui.token.secret.name=t', 'ui.ingress.enabled=true', 'ui.ingress.hosts={a.example}'],
     'networkPolicy.uiFrom: the network policy blocks access through ui.ingress;',
   ],
   [
     [
       'networkPolicy.enabled=true',
+      'ui.token.secret.name=t',
       'ui.httpRoute.enabled=true',
       'ui.httpRoute.parentRefs[0].name=gateway',
       'ui.httpRoute.hostnames={a.example}',
@@ -141,14 +140,14 @@ const contradictions: readonly (readonly [readonly string[], string])[] = [
     'networkPolicy.uiFrom: the network policy blocks access through ui.httpRoute;',
   ],
   [
-    ['networkPolicy.enabled=true', 'ui.service.type=LoadBalancer'],
+    ['networkPolicy.enabled=true', 'ui.token.secret.name=t', 'ui.service.type=LoadBalancer'],
     'networkPolicy.uiFrom: the network policy blocks access through ui.service.type=LoadBalancer;',
   ],
 ];
 
 describe.skipIf(helmSkipReason !== '')(`contradictory values${helmSkipReason}`, () => {
   it.each(contradictions)('%s', (values, error) => {
-    const { status, stderr } = template([...everyApi, ...values.flatMap((value) => ['--set', value])]);
+    const { status, stderr } = template(values.flatMap((value) => ['--set', value]));
     expect(status).not.toBe(0);
     expect(stderr).toContain(error);
   });
@@ -167,13 +166,14 @@ describe.skipIf(helmSkipReason !== '')(`contradictory values${helmSkipReason}`, 
       ],
     ],
   ])('do not include %s', (values) => {
-    expect(template([...everyApi, ...values.flatMap((value) => ['--set', value])])).toMatchObject({ status: 0 });
+    expect(template(values.flatMap((value) => ['--set', value]))).toMatchObject({ status: 0 });
   });
 });
 
 describe.skipIf(helmSkipReason !== '')(`a cluster without the Prometheus Operator${helmSkipReason}`, () => {
   const asking: readonly (readonly string[])[] = [
     ['--values', `${chart}/values-production.yaml`],
+    ['--set', 'monitoring.enabled=true'],
     ...['podMonitor', 'networkMonitor', 'rules'].map((made) => ['--set', `monitoring.${made}.enabled=true`]),
   ];
   it.each(asking.map((values) => ({ values })))('causes an error for $values', ({ values }) => {
@@ -200,14 +200,14 @@ describe.skipIf(helmSkipReason !== '')(`a cluster without the Prometheus Operato
 
 describe.skipIf(helmSkipReason !== '')(`a cluster without cert-manager${helmSkipReason}`, () => {
   it('causes an error with the command that installs it', () => {
-    const { status, stderr } = template([]);
+    const { status, stderr } = template(bareCluster);
     expect(status).not.toBe(0);
     expect(stderr).toContain('helm install cert-manager oci://quay.io/jetstack/charts/cert-manager');
   });
 
   it('is enough if certificates come from elsewhere, or if the check is disabled', () => {
     for (const name of ['existing-secret', 'own-volumes'])
-      expect(template(['--values', `${chart}/ci/${name}.yaml`]), name).toMatchObject({ status: 0 });
-    expect(template(['--set', 'certificates.requireCertManager=false'])).toMatchObject({ status: 0 });
+      expect(template([...bareCluster, '--values', `${chart}/ci/${name}.yaml`]), name).toMatchObject({ status: 0 });
+    expect(template([...bareCluster, '--set', 'certificates.requireCertManager=false'])).toMatchObject({ status: 0 });
   });
 });

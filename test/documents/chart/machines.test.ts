@@ -88,12 +88,11 @@ describe.skipIf(!has('helm'))(`the DaemonSet${helmSkipReason}`, () => {
 
   it.each([
     [[], 'notify'],
-    [['--is-upgrade'], 'show'],
-    [['--is-upgrade', '--set', 'node.entrances=notify'], 'notify'],
+    [['--set', 'node.workloads=show,node.entrances=notify'], 'notify'],
     [['--set', 'node.workloads=show'], 'show'],
     [['--set', 'node.entrances=off'], 'off'],
-    [['--set', 'networkPolicy.enabled=true'], 'off'],
-    [['--set', 'networkPolicy.enabled=true,compatibilityVersion=0.7.0'], 'notify'],
+    [['--set', 'networkPolicy.enabled=true,networkPolicy.allowProbes=false'], 'off'],
+    [['--set', 'networkPolicy.enabled=true'], 'notify'],
     [['--set', 'node.probes=false'], 'off'],
   ])('sets the entrances, with %j, to %s, and may list Ingresses only if they are on', (options, value) => {
     const all = objects(options);
@@ -107,8 +106,12 @@ describe.skipIf(!has('helm'))(`the DaemonSet${helmSkipReason}`, () => {
     expect(rendered('node.priorityClassName=mine').map(({ kind }) => kind)).not.toContain('PriorityClass');
   });
 
-  it('lets only the visualizer reach the API port, and restricts nothing else', () => {
-    const policy = findObject(rendered(''), 'NetworkPolicy');
+  it('has no NetworkPolicy by default, because a policy can open a port that the namespace has closed', () => {
+    expect(rendered('').map(({ kind }) => kind)).not.toContain('NetworkPolicy');
+  });
+
+  it('lets only the web UI reach the API port with networkPolicy.guardApi, and restricts nothing else', () => {
+    const policy = findObject(rendered('networkPolicy.guardApi=true'), 'NetworkPolicy');
     type Rule = { from?: unknown; ports: { port?: number | string; endPort?: number; protocol: string }[] };
     const [open, api, ...others] = valueAt(policy, 'spec.ingress') as Rule[];
     const isOpen = (number: number) =>
@@ -116,7 +119,6 @@ describe.skipIf(!has('helm'))(`the DaemonSet${helmSkipReason}`, () => {
     expect([80, 9740, 9741, 9742, 65535].map(isOpen)).toEqual([true, true, false, true, true]);
     expect(JSON.stringify(api?.from)).toContain('"app.kubernetes.io/component":"ui"');
     expect([open?.from, others, valueAt(policy, 'spec.policyTypes')]).toEqual([undefined, [], ['Ingress']]);
-    expect(rendered('networkPolicy.guardApi=false').map(({ kind }) => kind)).not.toContain('NetworkPolicy');
   });
 
   it('asks for the common name in every certificate', () => {

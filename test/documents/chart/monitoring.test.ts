@@ -76,14 +76,16 @@ describe.skipIf(helmSkipReason !== '')(`monitoring.enabled${helmSkipReason}`, ()
     ]);
   });
 
-  it('gives each cause and each rule of the user an alert name of its own, while the released value keeps the names', () => {
+  it('gives each cause and each rule of the user an alert name of its own, unless the owner asks for one name', () => {
     const names = alertsWith(...options).map(({ alert }) => alert);
     expect(names).toEqual(
       expect.arrayContaining(['StarlingRaidDegraded', 'StarlingBackupOld', 'StarlingQueueLong', 'StarlingFinding']),
     );
-    // A mount that hangs keeps the name under which release 0.2.0 reported it.
+    // A mount that hangs shares its name with a failed source.
     expect(names.filter((name, i) => names.indexOf(name) !== i)).toEqual(['StarlingSourceFailed']);
-    expect(alertsWith('--set', 'monitoring.rules.enabled=true').map(({ alert }) => alert)).not.toContain(
+    const namesWith = (values: string) => alertsWith('--set', values).map(({ alert }) => alert);
+    expect(namesWith('monitoring.rules.enabled=true')).toContain('StarlingRaidDegraded');
+    expect(namesWith('monitoring.enabled=true,monitoring.rules.alertNames=shared')).not.toContain(
       'StarlingRaidDegraded',
     );
   });

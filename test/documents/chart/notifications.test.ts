@@ -1,7 +1,6 @@
-/** The values for notifications, and the token of the visualizer. */
+/** The values for notifications. */
 import { describe, expect, it } from 'vitest';
-import { readSinks } from '../../../services/features/src/alerting/notifications/addresses.js';
-import { environmentOf, helmSkipReason, notes, objects, podSpecs, renderInCluster } from './helm.js';
+import { environmentOf, helmSkipReason, objects, podSpecs } from './helm.js';
 
 const set = (...values: string[]) => ['--set', values.join(',')];
 
@@ -41,63 +40,14 @@ describe.skipIf(helmSkipReason !== '')(`the chart${helmSkipReason}`, () => {
     ],
     ['ui.ingress.hosts={b.example}', undefined],
   ])('with %s, links in notifications lead to %s', (values, url) => {
-    const pod = podSpecs(objects(set(values))).get('DaemonSet starling');
+    const pod = podSpecs(objects(set(values, 'ui.token.secret.name=t'))).get('DaemonSet starling');
     expect(environmentOf(pod)['STARLING_NOTIFY_PAGE_URL']).toBe(url);
   });
 
-  it('gives the token to the visualizer and to the test, and rejects a scope without one', () => {
-    const pods = podSpecs(objects(set('ui.token.secret.name=t', 'ui.token.scope=all')));
-    expect(environmentOf(pods.get('Deployment starling-ui'))).toMatchObject({
-      STARLING_GATEWAY_TOKEN_FILE: '/etc/starling/token/token',
-      STARLING_GATEWAY_TOKEN_SCOPE: 'all',
-    });
-    expect(environmentOf(pods.get('Pod starling-test'))).toHaveProperty('TOKEN');
-    expect(() => objects(set('ui.token.scope=all'))).toThrow('all needs ui.token.secret.name');
-  });
-
-  it('warns of a visualizer that is exposed without a token', () => {
-    expect(notes(set('ui.service.type=NodePort'))).toContain('WARNING: the web UI has no token');
-    expect(notes(set('ui.service.type=NodePort', 'ui.token.secret.name=t'))).not.toContain('has no token');
-  });
-});
-
-describe.skipIf(helmSkipReason !== '')(`an address of ntfy without a topic${helmSkipReason}`, () => {
-  const rule = 'the address must end with a topic of 1 to 64 letters';
-  const withAddresses = (...addresses: string[]) => [
-    '--set-json',
-    `node.notify.addresses=${JSON.stringify(addresses)}`,
-  ];
-
-  it.each([
-    'https://ntfy.sh',
-    'https://ntfy.sh/starling/secret',
-    'phone=ntfy:https://a.example/topic/',
-    'https://b.example/x; ntfy:http://a.example/a.b?p=/x',
-  ])('is rejected by a new installation: %s', (address) => {
-    expect(readSinks(address)).toMatchObject({
-      value: expect.arrayContaining([expect.objectContaining({ warning: expect.stringContaining('a topic') })]),
-    });
-    expect(() => renderInCluster([], withAddresses(address))).toThrow(rule);
-  });
-
-  it('is not mistaken for another address', () => {
-    const addresses = [
-      'ntfy:https://user:a,b;c@a.example/prefix/topic_1?tags=a,b',
-      'https://ntfy.sh/topic, https://a.example/?to=https://ntfy.sh',
-      'webhook:https://ntfy.sh/',
-      'https://ntfy.sh.example/',
-      'https://ntfy.sh/other;',
-    ];
-    expect(renderInCluster([], withAddresses(...addresses)).notes).not.toContain(rule);
-  });
-
-  it('stays with a warning if the release has it, or if Helm cannot know that', () => {
-    const old = 'ntfy:https://a.example/';
-    const data = { addresses: Buffer.from(`https://b.example/x,${old}`).toString('base64') };
-    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'starling-notify' }, data };
-    const upgrade = (address: string) => renderInCluster([secret], ['--is-upgrade', ...withAddresses(address)]);
-    expect(upgrade(old).notes).toContain(rule);
-    expect(() => upgrade('ntfy:https://a.example')).toThrow(rule);
-    expect(notes(withAddresses(old))).toContain(rule);
+  it('refuses the example topic', () => {
+    for (const topic of ['YOUR-TOPIC', 'my-secret-topic'])
+      expect(() => objects(set(`node.notify.addresses={ntfy:https://ntfy.sh/${topic}}`))).toThrow(
+        /such as ntfy:https:\/\/ntfy\.sh\/starling-[a-z\d]{24}/,
+      );
   });
 });

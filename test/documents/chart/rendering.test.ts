@@ -259,17 +259,17 @@ describe.skipIf(helmSkipReason !== '')(`with default values${helmSkipReason}`, (
   it('the visualizer allows the host names of Ingress and HTTPRoute, including wildcards', () => {
     const all = objects([
       '--set',
-      'ui.ingress.enabled=true,ui.ingress.hosts={*.example.com}',
+      'ui.ingress.enabled=true,ui.ingress.hosts={*.example.com},ui.token.secret.name=t',
       '--set',
       'ui.httpRoute.enabled=true,ui.httpRoute.hostnames={*.example.org},ui.httpRoute.parentRefs[0].name=gateway',
     ]);
     expect(readGatewaySettings(environmentOf(podSpecs(all).get('Deployment starling-ui')), []).allowedHosts).toEqual(
       expect.arrayContaining(['*.example.com', '*.example.org']),
     );
-    expect(notes(['--set', 'ui.service.type=LoadBalancer'])).toContain('ui.allowedHosts');
-    expect(notes(['--set', 'ui.service.type=LoadBalancer,ui.allowedHosts={a.example}'])).not.toContain(
-      'ui.allowedHosts',
-    );
+    expect(notes(['--set', 'ui.service.type=LoadBalancer,ui.token.secret.name=t'])).toContain('ui.allowedHosts');
+    expect(
+      notes(['--set', 'ui.service.type=LoadBalancer,ui.token.secret.name=t,ui.allowedHosts={a.example}']),
+    ).not.toContain('ui.allowedHosts');
   });
 
   it('the visualizer gets at most as many targets as the gateway accepts', () => {
@@ -279,14 +279,7 @@ describe.skipIf(helmSkipReason !== '')(`with default values${helmSkipReason}`, (
   it('needs no CRD except those of cert-manager, uses no volumes, and exposes nothing', () => {
     const all = objects(fixedSet);
     expect(new Set(all.map(({ apiVersion }) => apiVersion.split('/')[0]))).toEqual(
-      new Set([
-        'v1',
-        'apps',
-        'networking.k8s.io',
-        'rbac.authorization.k8s.io',
-        'cert-manager.io',
-        'admissionregistration.k8s.io',
-      ]),
+      new Set(['v1', 'apps', 'rbac.authorization.k8s.io', 'cert-manager.io', 'admissionregistration.k8s.io']),
     );
     expect(valueAt(findObject(all, 'StatefulSet'), 'spec.volumeClaimTemplates')).toBeUndefined();
     expect(valueAt(findObject(all, 'Service', 'starling-ui'), 'spec.type')).toBe('ClusterIP');

@@ -19,8 +19,7 @@ function scopeOf(kind: string, namespace: string | undefined): string {
 
 /** Returns one row for each rule of each role that the chart renders with these values. */
 function rightsWith(...values: string[]): string[][] {
-  const pinned = ['compatibilityVersion=0.7.0', ...values];
-  const roles = objects(pinned.flatMap((value) => ['--set', value])).filter(({ kind }) => kind.endsWith('Role'));
+  const roles = objects(values.flatMap((value) => ['--set', value])).filter(({ kind }) => kind.endsWith('Role'));
   return roles.flatMap(({ kind, metadata, rules }) =>
     (rules as readonly PolicyRule[]).map(({ apiGroups, resources, resourceNames, verbs }) => [
       resources.join(', ') + (apiGroups[0] === '' ? '' : ` (${apiGroups.join(', ')})`),

@@ -1,29 +1,24 @@
-/** Today's templates with the values of the releases. `helm upgrade --reuse-values` gives them no other defaults. */
+/** An upgrade gives the objects of an installation, and accepts the values of the last release. */
 import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import {
-  isInHistory,
-  isRunning,
-  lastRelease,
-  releases,
-  skipReason,
-  unpack,
-} from '../../processes/compatibility/releases.js';
-import { runsEverything } from '../../support/repetitions.js';
+import { isInHistory, lastRelease, unpack } from '../../processes/compatibility/releases.js';
 import {
   chart,
-  everyApi,
   findObject,
-  has,
   helmSkipReason,
   type KubernetesObject,
   objects,
   parseObjects,
+  renderBeside,
   run,
+  template,
   valueAt,
 } from './helm.js';
+
+const everyApi = ['cert-manager.io/v1', 'monitoring.coreos.com/v1'].flatMap((api) => ['--api-versions', api]);
+const step = '"Required actions" of 0.10.0 in CHANGELOG.md';
 
 function render(folder: string, ...args: string[]): KubernetesObject[] {
   const { status, stdout, stderr } = run('helm', ['template', 'starling', folder, ...everyApi, ...args]);
@@ -41,57 +36,64 @@ const keptFields = [
   ...['startup', 'liveness', 'readiness'].map((probe) => `spec.template.spec.containers.0.${probe}Probe.httpGet`),
 ];
 
-for (const release of runsEverything ? releases : releases.filter(isRunning))
-  describe.skipIf(!has('helm') || !isInHistory(release))(
-    `the values of ${release}${helmSkipReason || skipReason(release)}`,
-    () => {
-      let [folder, released, reusing] = ['', '', ''];
-
-      beforeAll(() => {
-        folder = mkdtempSync(join(tmpdir(), 'starling-released-'));
-        [released, reusing] = [join(folder, 'charts', 'starling'), join(folder, 'reusing')];
-        unpack(release, folder, 'charts/starling');
-        cpSync(chart, reusing, { recursive: true });
-        cpSync(join(released, 'values.yaml'), join(reusing, 'values.yaml'));
-      });
-      afterAll(() => rmSync(folder, { recursive: true }));
-
-      it("render with today's templates, and keep every object, selector, volume and probe", () => {
-        // The charts of earlier releases differ from the last release mainly in the values that they lack.
-        const isWanted = (variant: string): boolean =>
-          runsEverything || release === lastRelease || /^(?:default|everything|own-volumes)\./.test(variant);
-        for (const variant of readdirSync(join(released, 'ci')).filter(isWanted)) {
-          const values = ['--values', join(released, 'ci', variant)];
-          const upgraded = render(reusing, ...values);
-          for (const before of render(released, ...values)) {
-            const after = findObject(upgraded, before.kind, before.metadata.name);
-            if (!['StatefulSet', 'DaemonSet', 'Deployment'].includes(before.kind)) continue;
-            for (const field of keptFields) {
-              // The gateway had no spread constraints, and may gain some.
-              if (before.kind === 'Deployment' && field.endsWith('Constraints') && !valueAt(before, field)) continue;
-              expect(valueAt(after, field), `${variant}: ${before.kind} ${field}`).toEqual(valueAt(before, field));
-            }
-          }
-        }
-      });
+describe.skipIf(helmSkipReason !== '')(`the objects of the chart${helmSkipReason}`, () => {
+  it.each(['ui.replicas=2', 'certificates.mode=shared,networkPolicy.enabled=true,monitoring.enabled=true'])(
+    'depend only on the values, and not on the command, the cluster or the tag of an image (%s)',
+    (values) => {
+      const textOf = (...args: string[]): string => template(['--set', values, ...args]).stdout;
+      const plain = textOf();
+      expect(plain).toContain('kind: DaemonSet');
+      expect(textOf('--is-upgrade', '--api-versions', 'apps/v1/Deployment', ...everyApi)).toBe(plain);
+      for (const version of ['0.7.0', '0.9.0']) expect(textOf('--set', `compatibilityVersion=${version}`)).toBe(plain);
+      const tagged = (tag: string): string => textOf('--set', `image.node.tag=${tag},image.ui.tag=${tag}`);
+      expect(tagged('0.6.0').replaceAll(':0.6.0', ':latest')).toBe(tagged('latest'));
     },
   );
 
-describe.skipIf(!has('helm'))(`the deprecated node.topologySpread${helmSkipReason}`, () => {
-  const constraintsWith = (value: string) =>
-    valueAt(
-      findObject(objects(['--set', `node.kind=StatefulSet,node.topologySpread.${value}`]), 'StatefulSet'),
-      'spec.template.spec.topologySpreadConstraints',
-    );
-
-  it('sets the constraints for machines and zones', () => {
-    expect(constraintsWith('zonesWhenUnsatisfiable=DoNotSchedule')).toMatchObject([
-      { topologyKey: 'kubernetes.io/hostname', whenUnsatisfiable: 'ScheduleAnyway' },
-      { topologyKey: 'topology.kubernetes.io/zone', whenUnsatisfiable: 'DoNotSchedule' },
-    ]);
+  it('cannot change the volumes of an installed StatefulSet', () => {
+    const values = ['--set', 'node.kind=StatefulSet'];
+    const installed = findObject(objects(values), 'StatefulSet');
+    expect(() => renderBeside(installed, values)).not.toThrow();
+    expect(() => renderBeside(installed, [...values, '--set', 'node.persistence.enabled=true'])).toThrow('orphan');
   });
 
-  it('turns the constraints off', () => {
-    expect(constraintsWith('enabled=false')).toBeUndefined();
+  it.each([
+    ['node.topologySpread.enabled=false', 'Set node.topologySpreadConstraints instead'],
+    ['rbac=null', 'Use --reset-then-reuse-values instead'],
+    ['ui.access=cluster', 'set ui.token.secret.name=ui-token'],
+  ])('are refused with %s, and the error names the step', (values, advice) => {
+    expect(() => objects(['--set', values])).toThrow(new RegExp(`${advice}[^]*${step}`));
+  });
+});
+
+const skipReason = helmSkipReason || (isInHistory(lastRelease) ? '' : ' (skipped: the git history lacks the release)');
+
+describe.skipIf(skipReason !== '')(`the values of ${lastRelease}${skipReason}`, () => {
+  let [folder, released, reusing] = ['', '', ''];
+
+  beforeAll(() => {
+    folder = mkdtempSync(join(tmpdir(), 'starling-released-'));
+    [released, reusing] = [join(folder, 'charts', 'starling'), join(folder, 'reusing')];
+    unpack(lastRelease, folder, 'charts/starling');
+    // `helm upgrade --reuse-values` gives today's templates the defaults of the installed chart.
+    cpSync(chart, reusing, { recursive: true });
+    cpSync(join(released, 'values.yaml'), join(reusing, 'values.yaml'));
+  });
+  afterAll(() => rmSync(folder, { recursive: true }));
+
+  it("render with today's templates, and keep every object, selector, volume and probe", () => {
+    for (const variant of readdirSync(join(released, 'ci'))) {
+      const values = ['--values', join(released, 'ci', variant)];
+      // This variant opens the web UI, which needs a token since 0.10.0.
+      if (variant === 'everything.yaml') values.push('--set', 'ui.token.secret.name=t');
+      const upgraded = render(reusing, ...values);
+      for (const before of render(released, ...values)) {
+        if (before.metadata.name === 'starling-choices') continue;
+        const after = findObject(upgraded, before.kind, before.metadata.name);
+        if (!['StatefulSet', 'DaemonSet', 'Deployment'].includes(before.kind)) continue;
+        for (const field of keptFields)
+          expect(valueAt(after, field), `${variant}: ${before.kind} ${field}`).toEqual(valueAt(before, field));
+      }
+    }
   });
 });

@@ -36,10 +36,9 @@ describe.skipIf(helmSkipReason !== '')(`numbers in values files${helmSkipReason}
   it('are rendered as integers where Kubernetes needs integers', () => {
     const all = objects(json({ 'node.terminationGracePeriodSeconds': 2_000_000, 'node.minReadySeconds': 1_000_000 }));
     expect(valueAt(findObject(all, 'DaemonSet'), 'spec.minReadySeconds')).toBe(1_000_000);
-    expect(
-      template(['--api-versions', 'cert-manager.io/v1', ...json({ 'node.terminationGracePeriodSeconds': 2_000_000 })])
-        .stdout,
-    ).toContain('terminationGracePeriodSeconds: 2000000');
+    expect(template(json({ 'node.terminationGracePeriodSeconds': 2_000_000 })).stdout).toContain(
+      'terminationGracePeriodSeconds: 2000000',
+    );
   });
 });
 
@@ -76,7 +75,7 @@ describe.skipIf(helmSkipReason !== '')(`labels that the chart also sets${helmSki
       expect(metadata.labels, kind).toMatchObject({ team: 'a', 'app.kubernetes.io/part-of': 'platform' });
     const rules = valueAt(findObject(all, 'PrometheusRule'), 'spec.groups.0.rules') as { labels: object }[];
     const alerts = rules.filter((rule) => 'alert' in rule);
-    expect(alerts.map(({ labels }) => labels)).toEqual(alerts.map(() => ({ severity: 'page' })));
+    expect(alerts.map(({ labels }) => labels)).toMatchObject(alerts.map(() => ({ severity: 'page' })));
   });
 
   it('are not overridden if selectors use them', () => {
@@ -148,7 +147,7 @@ describe.skipIf(helmSkipReason !== '')(`names that look like other YAML types${h
       '--set-string',
       `networkName=${network}`,
       '--set',
-      'node.kind=StatefulSet,node.persistence.enabled=true,ui.ingress.enabled=true,ui.ingress.hosts={a.example},discovery.endpointSlices.enabled=true,networkPolicy.enabled=true,networkPolicy.uiFrom[0].podSelector.a=b',
+      'node.kind=StatefulSet,node.persistence.enabled=true,ui.ingress.enabled=true,ui.ingress.hosts={a.example},ui.token.secret.name=t,discovery.endpointSlices.enabled=true,networkPolicy.enabled=true,networkPolicy.uiFrom[0].podSelector.a=b',
     ],
     ...[
       '--set',

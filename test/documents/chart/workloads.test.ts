@@ -10,10 +10,9 @@ const choices = (...args: string[]) => {
 const everything = ['--values', `${chart}/ci/everything.yaml`, '--set', 'certificates.requestPolicy.enabled=true'];
 
 describe.skipIf(helmSkipReason !== '')(`the chart${helmSkipReason}`, () => {
-  it('notifies about workloads and partial faults after an installation, and after an upgrade only on request', () => {
+  it('notifies about workloads and partial faults, unless a value only shows them', () => {
     expect(choices()).toEqual(['notify', 'notify']);
-    expect(choices('--is-upgrade')).toEqual(['show', 'show']);
-    const asked = ['--is-upgrade', '--set', 'node.workloads=notify,node.workloadNamespaces={shop,!team-*}'];
+    const asked = ['--set', 'node.partialFaults=show,node.workloadNamespaces={shop,!team-*}'];
     expect(choices(...asked)).toEqual(['notify', 'show']);
     expect(environment(...asked)['STARLING_WORKLOAD_NAMESPACES']).toBe('shop,!team-*');
   });

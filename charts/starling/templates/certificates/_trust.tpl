@@ -13,6 +13,11 @@ group: {{ .Values.certificates.issuer.ref.group | quote }}
 {{- end -}}
 {{- end -}}
 
+{{/* The validity of the certificate of a pod. */}}
+{{- define "starling.certificateDuration" -}}
+{{- .Values.certificates.duration | default "720h" -}}
+{{- end -}}
+
 {{/* "true" if cert-manager issues certificates. */}}
 {{- define "starling.issuing" -}}
 {{- $c := .Values.certificates -}}

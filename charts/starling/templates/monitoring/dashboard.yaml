@@ -1,4 +1,4 @@
-{{- if .Values.monitoring.dashboard.enabled }}
+{{- if or .Values.monitoring.enabled .Values.monitoring.dashboard.enabled }}
 {{- $namespace := include "starling.namespace" . }}
 {{- $release := printf "%s/%s" $namespace (include "starling.fullname" .) }}
 apiVersion: v1

@@ -1,9 +1,9 @@
 {{- $monitor := .Values.monitoring.podMonitor }}
-{{- if $monitor.enabled }}
+{{- if or .Values.monitoring.enabled $monitor.enabled }}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  {{- include "starling.metadata" (list . "monitoring" "" $monitor.labels) | nindent 2 }}
+  {{- include "starling.metadata" (list . "monitoring" "" .Values.monitoring.labels $monitor.labels) | nindent 2 }}
 spec:
   selector:
     matchLabels:
@@ -14,14 +14,14 @@ spec:
       path: /metrics
       {{- include "starling.podEndpoint" . | nindent 6 }}
 {{- end }}
-{{- if .Values.monitoring.networkMonitor.enabled }}
+{{- if or .Values.monitoring.enabled .Values.monitoring.networkMonitor.enabled }}
 ---
 # The whole network. All nodes export the same, so every pod gets the address of the service: Prometheus then sees one target, and
 # whichever pod is ready answers.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  {{- include "starling.metadata" (list . "monitoring" "-network" $monitor.labels) | nindent 2 }}
+  {{- include "starling.metadata" (list . "monitoring" "-network" .Values.monitoring.labels $monitor.labels) | nindent 2 }}
 spec:
   selector:
     matchLabels:

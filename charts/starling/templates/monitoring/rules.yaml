@@ -1,11 +1,11 @@
-{{- if .Values.monitoring.rules.enabled }}
+{{- if or .Values.monitoring.enabled .Values.monitoring.rules.enabled }}
 {{- $rules := .Values.monitoring.rules }}
 {{- $pods := printf "namespace=%q,pod=~%q" (include "starling.namespace" .) (printf "%s-([0-9]+|[a-z0-9]{5}|network|ui-.*)" (include "starling.fullname" .)) }}
 {{- $alerts := .Files.Get "alerts.yaml" | replace "PODS" $pods | fromYaml }}
 {{- $general := first $alerts.alerts }}
 {{- $_ := set $general "runbook" "reference/findings.md#{{ $labels.cause }}" }}
 {{- $byCause := list }}
-{{- if eq $rules.alertNames "cause" }}
+{{- if ne (toString $rules.alertNames) "shared" }}
 {{- $causes := .Files.Get "causes.yaml" | fromYaml }}
 {{- /* A rule of the user is a cause too. */}}
 {{- $policyRules := dict }}
@@ -27,7 +27,7 @@
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  {{- include "starling.metadata" (list . "monitoring" "" $rules.labels) | nindent 2 }}
+  {{- include "starling.metadata" (list . "monitoring" "" .Values.monitoring.labels $rules.labels) | nindent 2 }}
 spec:
   groups:
     - name: "{{ include "starling.namespace" . }}.{{ include "starling.fullname" . }}"

@@ -3,7 +3,7 @@
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  {{- include "starling.metadata" (list . "monitoring" "" $monitor.labels) | nindent 2 }}
+  {{- include "starling.metadata" (list . "monitoring" "" .Values.monitoring.labels $monitor.labels) | nindent 2 }}
 spec:
   selector:
     matchLabels:

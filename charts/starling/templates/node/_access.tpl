@@ -1,8 +1,5 @@
-{{/*
-What the nodes can reach of their machines: `pod`, `machine` or `full`. Without a choice of the user, a release keeps the level that it has. Values that need
-the root of the machine choose `full`.
-*/}}
-{{- define "starling.chooseAccess" -}}
+{{/* What the nodes can reach of their machines: `pod`, `machine` or `full`. Without `node.access`, values that need the root of the machine choose `full`. */}}
+{{- define "starling.access" -}}
 {{- $node := .Values.node -}}
 {{- if or (ne $node.kind "DaemonSet") (not $node.hostAccess) -}}
 pod
@@ -11,15 +8,8 @@ pod
 {{- else if or (not $node.mountHelper.enabled) $node.mountHelper.runAsRoot (include "starling.namesHostFile" .) -}}
 full
 {{- else -}}
-{{- /* An upgrade that knows nothing of the installed pods must not take anything away. */ -}}
-{{- (include "starling.past" . | fromJson).access | default (include "starling.hasLostPast" . | empty | ternary "machine" "full") -}}
+machine
 {{- end -}}
-{{- end -}}
-
-{{/* The level of access. Many templates ask for it, so it is chosen once. */}}
-{{- define "starling.access" -}}
-{{- if not (hasKey . "starlingAccess") }}{{ $_ := set . "starlingAccess" (include "starling.chooseAccess" .) }}{{ end -}}
-{{- .starlingAccess -}}
 {{- end -}}
 
 {{/* "true" if a setting of the node names a file below the root of the machine. */}}
@@ -63,7 +53,7 @@ release without cluster-wide roles does not ask.
 */}}
 {{- define "starling.enforcedLevel" -}}
 {{- if and (ne (toString .Values.node.checkPodSecurity) "false") (or .Release.IsInstall (and .Values.rbac.create (include "starling.readsMachine" .))) -}}
-{{- dig "metadata" "labels" "pod-security.kubernetes.io/enforce" "" (include "starling.find" (list . "v1" "Namespace" "" (include "starling.namespace" .)) | fromJson) -}}
+{{- dig "metadata" "labels" "pod-security.kubernetes.io/enforce" "" (lookup "v1" "Namespace" "" (include "starling.namespace" .)) -}}
 {{- end -}}
 {{- end -}}
 

@@ -1,24 +1,8 @@
 {{/* The parts of the nodes' network policy that follow from what the nodes are asked to watch and to notify. */}}
 
-{{- define "starling.chooseProbes" -}}
-{{- $policy := .Values.networkPolicy -}}
-{{- $past := include "starling.past" . | fromJson -}}
-{{- if not $policy.enabled -}}
-true
-{{- else if kindIs "bool" $policy.allowProbes -}}
-{{- if $policy.allowProbes }}true{{ end -}}
-{{- else if or $past.defaults $past.allowsProbes (and (has (toString .Values.node.entrances) (list "show" "notify")) (not $policy.extraEgress)) -}}
-true
-{{- else if and $past (not (hasKey $past "allowsProbes")) -}}
-{{- /* A release of an earlier chart keeps its sites if this upgrade enables the policy. */ -}}
-{{- if not (has "Egress" (dig "spec" "policyTypes" list (include "starling.findOwn" (list . "networking.k8s.io/v1" "NetworkPolicy" "") | fromJson))) }}true{{ end -}}
-{{- end -}}
-{{- end -}}
-
 {{/* "true" unless the chart's network policy keeps the nodes from other pods. */}}
 {{- define "starling.allowsProbes" -}}
-{{- if not (hasKey . "starlingAllowsProbes") }}{{ $_ := set . "starlingAllowsProbes" (include "starling.chooseProbes" .) }}{{ end -}}
-{{- .starlingAllowsProbes -}}
+{{- if not (and .Values.networkPolicy.enabled (eq (toString .Values.networkPolicy.allowProbes) "false")) }}true{{ end -}}
 {{- end -}}
 
 {{/* The egress rules for the URLs in a text, as a JSON list. A policy sees the port of a Service's pods, which the URL does not tell. */}}

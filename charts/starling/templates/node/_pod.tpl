@@ -14,14 +14,13 @@
 {{- if eq (include "starling.serviceAccountName" .) "default" }}true{{ end -}}
 {{- end -}}
 
-{{/* "true" if the nodes use the Kubernetes API. An upgrade gives a token to nodes without one only if the values ask for it, or for the workloads. */}}
+{{/* "true" if the nodes use the Kubernetes API. */}}
 {{- define "starling.asksApiServer" -}}
-{{- $past := include "starling.past" . | fromJson -}}
 {{- if include "starling.needsToken" . -}}
 true
 {{- else if kindIs "bool" .Values.serviceAccount.mountToken -}}
 {{- if .Values.serviceAccount.mountToken }}true{{ end -}}
-{{- else if and .Values.node.machineLabels (not (include "starling.hasDefaultAccount" .)) (or $past.defaults $past.hasToken (has (toString .Values.node.workloads) (list "show" "notify"))) -}}
+{{- else if and .Values.node.machineLabels (not (include "starling.hasDefaultAccount" .)) -}}
 true
 {{- end -}}
 {{- end -}}
@@ -61,16 +60,6 @@ true
 {{- if and .Values.node.logs (include "starling.hostAccess" .) (include "starling.watchesWorkloads" .) }}true{{ end -}}
 {{- end -}}
 
-{{/*
-`show` or `notify`. Without a choice of the user, only a new installation notifies, so that an upgrade begins to send no new kind of message. Takes a list: the root
-context, the user's choice, and the variable in which the installed pods have the earlier choice.
-*/}}
-{{- define "starling.notifying" -}}
-{{- $root := index . 0 -}}
-{{- $hasNotified := has (index . 2) (dig "notifying" list (include "starling.past" $root | fromJson)) -}}
-{{- index . 1 | default (or $hasNotified (include "starling.isRenderedAsNew" $root) | empty | ternary "show" "notify") -}}
-{{- end -}}
-
 {{/* "true" if the pods use cluster DNS. They do not with the policy `Default`, nor with `ClusterFirst` on the network of the machine. */}}
 {{- define "starling.hasClusterDns" -}}
 {{- if not (has .Values.node.dnsPolicy (list "Default" (.Values.node.hostNetwork | ternary "ClusterFirst" "Default"))) }}true{{ end -}}
@@ -80,41 +69,15 @@ context, the user's choice, and the variable in which the installed pods have th
 {{- define "starling.modes" -}}
 {{- $node := .Values.node -}}
 {{- if and (include "starling.probes" .) (include "starling.hasClusterDns" .) }}
-partialFaults: {{ include "starling.notifying" (list . $node.partialFaults "STARLING_KUBERNETES_PARTIAL_FAULTS") }}
+partialFaults: {{ $node.partialFaults | default "notify" }}
 {{- end }}
 {{- if include "starling.watchesWorkloads" . }}
-workloads: {{ include "starling.notifying" (list . $node.workloads "STARLING_WORKLOADS") }}
-applications: {{ include "starling.notifying" (list . $node.applications "STARLING_APPLICATIONS") }}
+workloads: {{ $node.workloads | default "notify" }}
+applications: {{ $node.applications | default "notify" }}
 {{- end }}
 {{- if include "starling.watchesEntrances" . }}
-entrances: {{ include "starling.notifying" (list . ($node.entrances | default (eq (toString $node.workloads) "show" | ternary "show" "")) "STARLING_ENTRANCES") }}
+entrances: {{ $node.entrances | default $node.workloads | default "notify" }}
 {{- end }}
-{{- end -}}
-
-{{/* "true" if wide silences and new mutes send a message. As with "starling.notifying", an upgrade keeps what the installed pods do. */}}
-{{- define "starling.announcesSilences" -}}
-{{- if or (include "starling.isRenderedAsNew" .) (include "starling.past" . | fromJson).announcesSilences }}true{{ end -}}
-{{- end -}}
-
-{{/* "true" if a receiver is a topic of ntfy.sh that a manual of Starling has printed. services/cli/src/hosts/example-topic.ts has the same names. */}}
-{{- define "starling.usesExampleTopic" -}}
-{{- if regexMatch "(?i)//ntfy\\.sh/(my-secret-topic|your-topic)($|[^-\\w])" (join "," .Values.node.notify.addresses) }}true{{ end -}}
-{{- end -}}
-
-{{/* The addresses of ntfy that name no valid topic, as a JSON list. The node's receivers/ntfy.ts has the same rules. */}}
-{{- define "starling.addressesWithoutTopic" -}}
-{{- $found := list -}}
-{{- $lines := regexReplaceAll `[\s,;]+(([\w-]+=)?([\w-]+:)?(http|smtp)s?://|$)` (join "," .Values.node.notify.addresses) "\n${1}" -}}
-{{- range splitList "\n" $lines -}}
-{{- $isNtfy := regexMatch `^([\w-]+=)?(ntfy:https?://|https?://([^/]*@)?ntfy\.sh($|[:/?#]))` . -}}
-{{- $hasPublicPrefix := regexMatch `^[^/]+//([^/]*@)?ntfy\.sh(:\d+)?/[^?#]*/` . -}}
-{{- if and $isNtfy (or $hasPublicPrefix (not (regexMatch `^[^/]+//[^?#]+/[\w-]{1,64}($|[?#])` .))) }}{{ $found = append $found . }}{{ end -}}
-{{- end -}}
-{{- toJson $found -}}
-{{- end -}}
-
-{{- define "starling.topicRule" -}}
-node.notify.addresses: ntfy is set up wrongly: the address must end with a topic of 1 to 64 letters, digits, "-" or "_". On ntfy.sh, the topic is the whole path.
 {{- end -}}
 
 {{/* The name of the PriorityClass that the chart creates, if it does. The dot is as in machine-role.yaml. */}}
@@ -142,23 +105,13 @@ user's terms excludes them too.
 {{- toYaml $affinity -}}
 {{- end -}}
 
-{{/* "true" if `node.runAsUser` applies: the node mounts /proc, through which a process reaches the files of all processes with its user and group. */}}
-{{- define "starling.needsOwnUser" -}}
-{{- $isUsual := and (eq (toString (default dict .Values.podSecurityContext).runAsUser) "1000") (not (default dict .Values.containerSecurityContext).runAsUser) -}}
-{{- if and (include "starling.hostAccess" .) $isUsual .Values.node.runAsUser }}true{{ end -}}
-{{- end -}}
-
 {{/*
-"true" if an installed DaemonSet without a user of its own stays so, because its earlier release could not open the identity after a rollback. The level
-`machine` promises that the node reaches no other pod, so it makes no such exception.
+The user of the node container. Empty: the user of the security context. `node.runAsUser` applies if the node mounts /proc, through which a process reaches the
+files of all processes with its user and group.
 */}}
-{{- define "starling.keepsPodUser" -}}
-{{- if and (include "starling.needsOwnUser" .) (include "starling.mountsRoot" .) (eq (int64 .Values.node.runAsUser) 64740) (include "starling.past" . | fromJson).hasPodUser }}true{{ end -}}
-{{- end -}}
-
-{{/* The user of the node container. Empty: the user of the security context. */}}
 {{- define "starling.nodeUser" -}}
-{{- if and (include "starling.needsOwnUser" .) (not (include "starling.keepsPodUser" .)) }}{{ int64 .Values.node.runAsUser }}{{ end -}}
+{{- $isUsual := and (eq (toString (default dict .Values.podSecurityContext).runAsUser) "1000") (not (default dict .Values.containerSecurityContext).runAsUser) -}}
+{{- if and (include "starling.hostAccess" .) $isUsual .Values.node.runAsUser }}{{ int64 .Values.node.runAsUser }}{{ end -}}
 {{- end -}}
 
 {{/* The environment of a node. Variables to which others refer come first. */}}
@@ -175,7 +128,7 @@ user's terms excludes them too.
 - name: STARLING_CLUSTER
   value: {{ .Values.networkName | quote }}
 {{- /* A printed `helm upgrade` with this chart would replace a parent chart. */}}
-{{- if and .Chart.IsRoot (not (include "starling.hasOlderImage" (list . "node"))) }}
+{{- if .Chart.IsRoot }}
 - name: HELM_RELEASE_OF_STARLING
   value: {{ printf "%s/%s" .Release.Namespace .Release.Name | quote }}
 {{- end }}
@@ -340,10 +293,6 @@ user's terms excludes them too.
 - name: STARLING_CHECKS_SECRETS_FILE
   value: /etc/starling/checks-secrets/{{ default "secrets.yaml" $checks.secrets.key }}
 {{- end }}
-{{- if and $isMonitor (include "starling.announcesSilences" .) }}
-- name: STARLING_ANNOUNCE_SILENCES
-  value: "true"
-{{- end }}
 {{- $notify := .Values.node.notify }}
 {{- if or $notify.addresses $notify.secret.name }}
 - name: STARLING_NOTIFY
@@ -377,19 +326,13 @@ user's terms excludes them too.
 - name: NO_PROXY
   value: {{ $notify.noProxy | quote }}
 {{- end }}
-{{- if not (include "starling.hasOlderImage" (list . "node")) }}
 {{- with and $isMonitor (include "starling.gapsSetting" .) }}
 - name: STARLING_CHART_GAPS
   value: {{ . | quote }}
 {{- end }}
-{{- if and $isMonitor (include "starling.isUiOpenToAll" .) }}
-- name: STARLING_CHART_OPEN_UI
-  value: "true"
-{{- end }}
 {{- if and $isMonitor (or (has $c.mode (list "request" "shared")) (and (eq $c.mode "files") (not $c.files.nodeVolume))) }}
 - name: STARLING_RENEWED_BY
   value: cert-manager
-{{- end }}
 {{- end }}
 - name: STARLING_LOG_LEVEL
   value: {{ .Values.node.logLevel | quote }}

@@ -2,10 +2,7 @@
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
-  {{- include "starling.nameAndLabels" (list . "node" "") | nindent 2 }}
-  {{- /* An upgrade that resets the values finds the choice of `node.access=pod` here. `node.hostAccess=true` must still undo `false`. */}}
-  {{- $choice := and .Values.node.hostAccess (not (include "starling.hostAccess" .)) | ternary (dict "starling/access" "pod") dict }}
-  {{- with include "starling.annotations" (list . $choice) }}{{ nindent 2 . }}{{ end }}
+  {{- include "starling.metadata" (list . "node" "") | nindent 2 }}
 spec:
   minReadySeconds: {{ int64 .Values.node.minReadySeconds }}
   revisionHistoryLimit: {{ int64 .Values.node.revisionHistoryLimit }}

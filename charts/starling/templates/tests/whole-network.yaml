@@ -52,15 +52,15 @@ spec:
         - name: IGNORED_GAPS
           value: no-receiver
         {{- end }}
-        {{- if or .Values.node.telemetryOnly (include "starling.hasOlderImage" (list . "node")) (include "starling.hasOlderImage" (list . "ui")) }}
-        # Releases before 0.7.0 have no `starling doctor`, and nodes with telemetry only cannot answer it.
+        {{- if .Values.node.telemetryOnly }}
         - name: LACKS_DOCTOR
           value: "true"
         {{- end }}
-        {{- if not (include "starling.isUiPrivate" .) }}
+        {{- $needsToken := eq .Values.ui.token.scope "all" }}
+        {{- if and (not (include "starling.isUiPrivate" .)) (or .Values.ui.token.secret.name (not $needsToken)) }}
         - name: URL
           value: "http://{{ include "starling.host" (list . "-ui") }}:{{ .Values.ui.service.port }}"
-        {{- if eq .Values.ui.token.scope "all" }}
+        {{- if $needsToken }}
         - name: TOKEN
           valueFrom:
             secretKeyRef: {name: {{ .Values.ui.token.secret.name | quote }}, key: {{ .Values.ui.token.secret.key | quote }}}

@@ -58,13 +58,10 @@
 {{- if .Values.ui.token.secret.name }}
 - name: STARLING_GATEWAY_TOKEN_FILE
   value: /etc/starling/token/{{ .Values.ui.token.secret.key }}
+{{- end }}
+{{- /* checks.yaml allows a web UI without a token only behind a port-forward, or with the scope `none`. */}}
 - name: STARLING_GATEWAY_TOKEN_SCOPE
-  value: {{ .Values.ui.token.scope }}
-{{- end }}
-{{- if and (include "starling.isUiOpenToAll" .) (not (include "starling.hasOlderImage" (list . "ui"))) }}
-- name: STARLING_GATEWAY_WARNING
-  value: "Warning: every pod of the cluster can use this web UI without a token, and silence its alerts. Set `ui.token.secret.name` or `ui.access=port-forward` in the chart."
-{{- end }}
+  value: {{ include "starling.hasUiToken" . | empty | ternary "none" .Values.ui.token.scope }}
 - name: STARLING_CERTIFICATE_DIR
   value: /etc/starling/certificate
 - name: STARLING_TRUST_DIR

@@ -3,8 +3,7 @@
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  {{- include "starling.nameAndLabels" (list . "ui" "-ui") | nindent 2 }}
-  {{- include "starling.annotations" (list . (dict "starling/ui-access" (include "starling.uiAccess" .))) | nindent 2 }}
+  {{- include "starling.metadata" (list . "ui" "-ui") | nindent 2 }}
 spec:
   replicas: {{ $ui.replicas }}
   revisionHistoryLimit: {{ int64 $ui.revisionHistoryLimit }}

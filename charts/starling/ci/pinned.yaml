@@ -1,2 +1,0 @@
-# As Argo CD and Flux install it.
-compatibilityVersion: 0.7.0
