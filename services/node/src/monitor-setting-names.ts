@@ -8,7 +8,6 @@ export const monitorSettingNames: readonly string[] = [
   'APP_METRICS',
   'CHANGES',
   'CHART_GAPS',
-  'CHART_OPEN_UI',
   'CHECKS',
   'CHECKS_CA_FILE',
   'CHECKS_SECRETS_FILE',

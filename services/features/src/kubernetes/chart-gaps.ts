@@ -5,7 +5,7 @@
  *     workloads, sites on node-1 and node-2: chart: node.consumers=false
  */
 import type { Result } from '@starling/gossip/format';
-import { readBoolean, setting } from '@starling/runtime';
+import { setting } from '@starling/runtime';
 import { noteBlindSpot } from '../core/blind-spots.js';
 import type { Feature } from '../core/feature.js';
 
@@ -24,21 +24,13 @@ const settings = {
     ),
     isText: true,
   },
-  hasOpenUi: setting(
-    'CHART_OPEN_UI',
-    'false',
-    readBoolean,
-    'Whether every pod can use the web UI without a token, for `starling doctor`. The chart sets it.',
-  ),
 } as const;
 
 export const chartGapsFeature: Feature<typeof settings> = {
   settings,
   start: (context) => {
-    const { chartGaps, hasOpenUi } = context.settings;
-    if (hasOpenUi)
-      noteBlindSpot(context, 'access to the web UI', 'every pod can use it without a token', 'open-web-ui');
-    for (const { subject, value } of chartGaps) noteBlindSpot(context, subject, `chart: ${value}`, 'chart-value');
+    for (const { subject, value } of context.settings.chartGaps)
+      noteBlindSpot(context, subject, `chart: ${value}`, 'chart-value');
     return {};
   },
 };
