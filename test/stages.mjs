@@ -347,7 +347,7 @@ export const stages = [
     isInGate: false,
     hangMinutes: 60,
     tools: ['actionlint', 'amtool', 'chromium', 'helm3', 'helm4', 'ntfy', 'promtool'],
-    cluster: ['--machines', '3', '--with-monitoring'],
+    cluster: ['--machines', '3', '--with-network-policy', '--with-monitoring'],
     steps: [
       {
         env: { STARLING_TEST_HELM: '3' },
@@ -380,11 +380,11 @@ export const stages = [
     name: 'replacement',
     isInGate: false,
     hangMinutes: 60,
-    tools: ['helm4', 'traefik'],
+    tools: ['helm3', 'helm4', 'traefik'],
     cluster: [...twoMachines, '--with-monitoring'],
     needsOwnCluster: true,
     needsLastRelease: true,
-    steps: [{ files: [`${kubernetes}/replacement.test.ts`] }],
+    steps: [{ files: [`${kubernetes}/rollback.test.ts`] }, { files: [`${kubernetes}/replacement.test.ts`] }],
   },
   {
     name: 'platforms',
@@ -430,6 +430,7 @@ const expectedSkips = [
   ['services/features/src/platform/probes/probe.test.ts', 'a prober that lacks the decoder'],
   // A given cluster may not enforce NetworkPolicies.
   [variants, 'STARLING_TEST_CLUSTER is not set'],
+  [`${kubernetes}/readme.test.ts`, 'STARLING_TEST_CLUSTER is not set'],
 ];
 
 /**

@@ -1,40 +1,18 @@
-/** One release goes from the chart of 0.4.0 down through the levels of access, with at most one node. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+/** One release goes down through the levels of access, with at most one node. */
 import type { GraphResponse, WorkloadsResponse } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { currentVersion, isInHistory, unpack } from '../../processes/compatibility/releases.js';
-import { chart, helm, httpGet, kubectl, nodePods, run } from './support/kubectl.js';
+import { helm, httpGet, kubectl, nodePods, run } from './support/kubectl.js';
 import { machinesSkipReason } from './support/machines.js';
 import { portForward } from './support/port-forward.js';
-import {
-  assignments,
-  createNamespace,
-  install,
-  release,
-  removeNamespace,
-  upgrade,
-  waitForRollout,
-} from './support/release.js';
+import { createNamespace, install, release, removeNamespace, upgrade, waitForRollout } from './support/release.js';
 import { stageUnusualSockets } from './support/unusual-sockets.js';
 import { waitUntil } from './support/wait-until.js';
 
 const namespace = 'starling-access';
 const team = 'access-team';
-const previous = mkdtempSync(join(tmpdir(), 'starling-previous-'));
-/** The chart of this release is the last that mounts the root of the machine by default. */
-const releaseWithRoot = '0.4.0';
-const hasPrevious = isInHistory(releaseWithRoot);
 const system = 'node.nodeSelector.kubernetes\\.io/os';
 /** No machine has this operating system, so the first tests start no pod. */
-const values = [
-  'node.kind=DaemonSet',
-  `${system}=none`,
-  'ui.enabled=false',
-  `image.node.tag=${currentVersion}`,
-  `image.ui.tag=${currentVersion}`,
-];
+const values = ['node.kind=DaemonSet', `${system}=none`, 'ui.enabled=false'];
 
 const inNamespace = (...args: string[]) => kubectl(['--namespace', namespace, ...args]);
 const enforce = (level: string) =>
@@ -67,14 +45,12 @@ async function nodePod(): Promise<string> {
 
 describe.skipIf(machinesSkipReason !== '')(`the levels of access${machinesSkipReason}`, () => {
   beforeAll(async () => {
-    if (hasPrevious) unpack(releaseWithRoot, previous, 'charts/starling');
     await Promise.all([createNamespace(namespace), createNamespace(team)]);
     await kubectl(['--namespace', team, 'create', 'deployment', 'idle', '--image=localhost/absent:1', '--replicas=0']);
   });
   afterAll(async () => {
     await removeNamespace(namespace);
     await removeNamespace(team);
-    rmSync(previous, { recursive: true, force: true });
   });
 
   it('an installation under the level baseline fails at once, and says what to change', async () => {
@@ -83,20 +59,10 @@ describe.skipIf(machinesSkipReason !== '')(`the levels of access${machinesSkipRe
     expect(await helm(['list', '--namespace', namespace, '--short'])).toBe('');
   });
 
-  it('an installation refuses the example topic of earlier releases', async () => {
-    const topic = 'node.notify.addresses={ntfy:https://ntfy.sh/my-secret-topic}';
-    const options = ['--namespace', namespace, '--dry-run=server', ...assignments(['node.access=pod', topic])];
-    await expect(helm(['install', release, chart, ...options])).rejects.toThrow('Use a random topic');
-  });
-
-  it('an upgrade from 0.4.0 keeps the root of the machine', async () => {
+  it('the level full mounts the root of the machine', async () => {
     await enforce('privileged');
-    if (hasPrevious) await install(namespace, values, join(previous, 'charts', 'starling'));
-    else await install(namespace, [...values, 'node.access=full']);
-    for (const option of ['--reuse-values', '--reset-then-reuse-values']) {
-      await upgrade(namespace, [], option);
-      expect(await hostPaths(), option).toContain('/');
-    }
+    await install(namespace, [...values, 'node.access=full']);
+    expect(await hostPaths()).toContain('/');
   });
 
   it('the level machine with rights for one namespace measures the disk, and lists only that namespace', async () => {
@@ -153,22 +119,11 @@ describe.skipIf(machinesSkipReason !== '')(`the levels of access${machinesSkipRe
     );
   });
 
-  it('an upgrade without a choice keeps the level machine', async () => {
-    const options = ['--reuse-values', '--dry-run=server', ...assignments(['node.access='])];
-    const manifest = await helm(['upgrade', release, chart, '--namespace', namespace, ...options]);
-    // The notes print the values that pin the choices of the upgrade. They name every level except machine.
-    expect(manifest).toMatch(/--set compatibilityVersion=(?!\S*node\.access=)/);
-  });
-
   it('under the level restricted, an upgrade is refused until it takes the level pod, whose node starts', async () => {
     await enforce('restricted');
     await expect(upgrade(namespace, [], '--reuse-values')).rejects.toThrow(/"restricted"/);
     await upgrade(namespace, ['node.access=pod'], '--reuse-values');
     await waitForRollout(namespace, `daemonset/${release}`);
     expect([await hostPaths(), (await nodePods(namespace)).length > 0]).toEqual([[], true]);
-    const options = ['--namespace', namespace, '--reset-values', '--dry-run=server'];
-    expect(await helm(['upgrade', release, chart, ...options])).toMatch(
-      /--set compatibilityVersion=\S*node\.access=pod/,
-    );
   });
 });

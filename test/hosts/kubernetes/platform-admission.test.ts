@@ -44,8 +44,7 @@ async function complaintsAbout({ platform, level, options = [], privileged = [] 
     },
   );
   await kubectl(['--namespace', namespace, 'wait', '--for=create', 'serviceaccount/default']);
-  const common = ['--namespace', namespace, '--api-versions', 'cert-manager.io/v1'];
-  const manifest = await helm(['template', release, chart, ...common, ...options]);
+  const manifest = await helm(['template', release, chart, '--namespace', namespace, ...options]);
   const objects = parseAllDocuments(manifest).flatMap((document) => (document.toJS() as Rendered | null) ?? []);
   // Admission rejects only pods, and not the workloads that make them. A pod needs its priority class to exist.
   const pods = objects.flatMap(({ metadata: { name }, spec: { template } = {} }) =>

@@ -1,18 +1,23 @@
 /**
  * The README's own lines install the chart with its defaults, and open the web UI. Only the registry is replaced. One more
- * line lets Prometheus scrape that installation. Each test continues where the previous test has ended.
+ * line lets Prometheus scrape that installation. The manual's line with `helm template` must give the same. Each test
+ * continues where the previous test has ended.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { NodesResponse, Session } from '@starling/contract';
-import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { currentVersion } from '../../processes/compatibility/releases.js';
 import { browserSkipReason, closeBrowser, launchBrowser, openPage } from '../../processes/ui/browser.js';
 import { printed } from '../../support/printed-commands.js';
 import { clusterLines, readmeLine } from '../../support/readme-commands.js';
 import { openedPorts, promisedPorts, socketsScript } from '../../support/security-tables.js';
-import { chart, helm, kubectl, run } from './support/kubectl.js';
+import { chart, helm, kubectl, root, run } from './support/kubectl.js';
+import { apply, machinesSkipReason } from './support/machines.js';
+import { portForward } from './support/port-forward.js';
 import { machinesScrapedSince, monitoringSkipReason, rulesOf } from './support/prometheus.js';
-import { registry, registryValues, release, removeNamespace } from './support/release.js';
+import { registry, registryValues, release, removeNamespace, waitForRollout } from './support/release.js';
 
 const poll = { timeout: 120_000, interval: 1_000 };
 
@@ -20,21 +25,51 @@ async function machineNames(): Promise<string[]> {
   return (await kubectl(['get', 'nodes', '--output', 'jsonpath={.items[*].metadata.name}'])).split(' ').sort();
 }
 
-/** Returns how each URL answers a pod in the namespace `default`: with a status, or with the code of an error. */
+async function aliveNames(origin: string): Promise<string[]> {
+  const { nodes } = (await (await fetch(`${origin}/v1/nodes`)).json()) as NodesResponse;
+  return nodes.flatMap(({ name, state }) => (state === 'alive' ? name : [])).sort();
+}
+
+const inDefault = (...args: string[]) => kubectl(['--namespace', 'default', ...args]);
+
+/** Returns how each URL answers a pod in the namespace `default`: with a status, or with the code or name of an error. */
 async function answersToStranger(urls: readonly string[]): Promise<string> {
-  const script = `Promise.all(${JSON.stringify(urls)}.map((url) =>
-    fetch(url).then(({ status }) => status, ({ cause }) => cause.code))).then((all) => console.log('answers', ...all))`;
-  const inDefault = (...args: string[]) => kubectl(['--namespace', 'default', ...args]);
-  onTestFinished(async () => void (await inDefault('delete', 'pod', 'stranger', '--ignore-not-found', '--wait=false')));
-  const image = `--image=${registry}/starling-node:${currentVersion}`;
-  await inDefault('run', 'stranger', image, '--restart=Never', '--command', '--', 'node', '--eval', script);
-  await expect.poll(() => inDefault('logs', 'stranger'), poll).toContain('answers');
-  return (await inDefault('logs', 'stranger')).trim();
+  const script = `Promise.all(${JSON.stringify(urls)}.map((url) => fetch(url, { signal: AbortSignal.timeout(5000) })
+    .then(({ status }) => status, ({ cause, name }) => cause?.code ?? name))).then((all) => console.log(...all))`;
+  // The stranger does not know the root of the network, and must get as far as the node's own check.
+  const node = ['env', 'NODE_TLS_REJECT_UNAUTHORIZED=0', 'node'];
+  return (await inDefault('exec', 'stranger', '--', ...node, '--eval', script)).trim();
+}
+
+/** Expects that a pod of another namespace gets the metrics, as Prometheus does, but neither the web UI nor the API. */
+async function expectOnlyMetricsOpen(namespace: string): Promise<void> {
+  const ofUi = ['--selector', 'app.kubernetes.io/component=ui', '--output', 'jsonpath={.items[0].status.podIP}'];
+  const uiAddress = await kubectl(['--namespace', namespace, 'get', 'pods', ...ofUi]);
+  const urls = [
+    `http://${release}-ui.${namespace}.svc:8080/v1/nodes`,
+    `http://${uiAddress}:8080/v1/nodes`,
+    `https://${release}-api.${namespace}.svc:9741/v1/nodes`,
+    `http://${uiAddress}:9742/metrics`,
+    `http://${release}-api.${namespace}.svc:9742/metrics`,
+  ];
+  await expect
+    .poll(() => answersToStranger(urls), poll)
+    .toMatch(/^ECONNREFUSED ECONNREFUSED (ERR_SSL_\w+_CERTIFICATE_REQUIRED|UND_ERR_SOCKET|ECONNRESET) 200 200$/);
 }
 
 // The README's namespace may hold a real installation, so this test runs only on a disposable cluster.
 const isDisposable = ['STARLING_TEST_CLUSTER', 'STARLING_TEST_KUBECONFIG'].some((name) => name in process.env);
 const skipReason = isDisposable ? '' : ' (skipped: STARLING_TEST_KUBECONFIG is not set)';
+
+beforeAll(async () => {
+  if (!isDisposable) return;
+  const image = `--image=${registry}/starling-node:${currentVersion}`;
+  await inDefault('run', 'stranger', image, '--restart=Never', '--command', '--', 'sleep', '3600');
+  await inDefault('wait', 'pod/stranger', '--for=condition=Ready', '--timeout=3m');
+});
+afterAll(async () => {
+  if (isDisposable) await inDefault('delete', 'pod', 'stranger', '--ignore-not-found', '--wait=false');
+});
 
 describe.runIf(isDisposable)(`the installation of the README${skipReason}`, () => {
   const install = readmeLine(clusterLines.install).replace(/image\.registry=\S+/, registryValues);
@@ -52,11 +87,7 @@ describe.runIf(isDisposable)(`the installation of the README${skipReason}`, () =
     expect(await run('sh', ['-c', readmeLine(clusterLines.rollout)])).toMatchObject({ status: 0 });
 
     forward = spawn('sh', ['-c', `exec ${readmeLine(clusterLines.portForward)}`], { stdio: 'ignore' });
-    const aliveNames = async (): Promise<string[]> => {
-      const { nodes } = (await (await fetch(`${origin}/v1/nodes`)).json()) as NodesResponse;
-      return nodes.flatMap(({ name, state }) => (state === 'alive' ? name : [])).sort();
-    };
-    await expect.poll(aliveNames, poll).toEqual(await machineNames());
+    await expect.poll(() => aliveNames(origin), poll).toEqual(await machineNames());
     expect(await (await fetch(origin)).text()).toContain('<script');
 
     // This installation has neither a receiver nor a token, and each command that the web UI prints says so.
@@ -76,19 +107,10 @@ describe.runIf(isDisposable)(`the installation of the README${skipReason}`, () =
     const status = await outputOf(`${lineOfNotes('starling()')}\nstarling status --json`);
     for (const name of await machineNames()) expect(status).toContain(`"${name}"`);
 
-    // The answers of the metrics ports show that the stranger can reach the pods, and that Prometheus can scrape them.
-    const inRelease = (...args: string[]) => kubectl(['--namespace', namespace, ...args]);
-    const ofUi = ['--selector', 'app.kubernetes.io/component=ui', '--output', 'jsonpath={.items[0].status.podIP}'];
-    const uiAddress = await inRelease('get', 'pods', ...ofUi);
-    const urls = [
-      `http://${release}-ui.${namespace}.svc:8080/v1/nodes`,
-      `http://${uiAddress}:8080/v1/nodes`,
-      `http://${uiAddress}:9742/metrics`,
-      `http://${release}-api.${namespace}.svc:9742/metrics`,
-    ];
-    expect(await answersToStranger(urls)).toBe('answers ECONNREFUSED ECONNREFUSED 200 200');
+    await expectOnlyMetricsOpen(namespace);
 
     // The node's image has one package outside its bundles, and none on a CPU without a QUIC binary.
+    const inRelease = (...args: string[]) => kubectl(['--namespace', namespace, ...args]);
     const inNode = (...command: string[]) => inRelease('exec', `daemonset/${release}`, '--', ...command);
     expect(await inNode('find', 'node_modules', '-name', 'package.json')).toMatch(
       /^(node_modules\/@matrixai\/quic-linux-x64\/package\.json\n)?$/,
@@ -127,4 +149,68 @@ describe.runIf(isDisposable)(`the installation of the README${skipReason}`, () =
       await expect.poll(healthOfRules, poll).toEqual(new Set(['ok']));
     },
   );
+});
+
+describe.runIf(isDisposable)(`the installation through helm template${skipReason}`, () => {
+  const namespace = 'starling-rendered';
+  const page = readFileSync(join(root, 'docs', 'operate', 'kubernetes.md'), 'utf8');
+  const line = (/^ +(helm template .*)$/m.exec(page)?.[1] ?? 'false')
+    .replace('--namespace starling', `--namespace ${namespace}`)
+    .replace(/image\.registry=\S+/, `${registryValues},monitoring.enabled=${monitoringSkipReason === ''}`);
+  const webUi = `http://${release}-ui.${namespace}.svc:8080/v1/nodes`;
+  const metrics = `http://${release}-api.${namespace}.svc:9742/metrics/network`;
+  const startMs = Date.now();
+
+  async function expectWholeNetwork(): Promise<void> {
+    const forward = await portForward(namespace, `svc/${release}-ui`, 8080);
+    onTestFinished(() => forward.close());
+    await expect.poll(() => aliveNames(forward.origin), poll).toEqual(await machineNames());
+  }
+
+  async function paste(command: string): Promise<void> {
+    const { status, stderr } = await run('bash', ['-o', 'pipefail', '-c', command]);
+    expect(status, stderr).toBe(0);
+  }
+
+  afterAll(async () => {
+    await run('sh', ['-c', line.replace('kubectl apply', 'kubectl delete --wait=false')]);
+    await removeNamespace(namespace);
+  });
+
+  it('can be applied twice, and gives a network whose web UI only a port-forward reaches', async () => {
+    const labels = { 'pod-security.kubernetes.io/enforce': 'privileged' };
+    await apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace, labels } });
+    await paste(line);
+    await waitForRollout(namespace, `deployment/${release}-ui`);
+    await paste(line);
+    await expectWholeNetwork();
+    await expectOnlyMetricsOpen(namespace);
+  });
+
+  it.skipIf(monitoringSkipReason !== '')(`gives Prometheus every machine${monitoringSkipReason}`, async () => {
+    await expect.poll(() => machinesScrapedSince(namespace, startMs), poll).toEqual(await machineNames());
+  });
+
+  it('asks a pod of another namespace for the token once a token opens the web UI', async () => {
+    const token = '--from-literal=token=a-token-of-the-test-only';
+    await kubectl(['--namespace', namespace, 'create', 'secret', 'generic', 'ui-token', token]);
+    await paste(line.replace('--set ', '--set ui.token.secret.name=ui-token,'));
+    await waitForRollout(namespace, `deployment/${release}-ui`);
+    await expect.poll(() => answersToStranger([webUi, metrics]), poll).toBe('401 200');
+  });
+
+  // Only the cluster of the tool is known to enforce NetworkPolicies.
+  it.skipIf(machinesSkipReason !== '')(`stays closed by a policy of its namespace${machinesSkipReason}`, async () => {
+    await apply({
+      apiVersion: 'networking.k8s.io/v1',
+      kind: 'NetworkPolicy',
+      metadata: { namespace, name: 'only-own-pods' },
+      spec: { podSelector: {}, ingress: [{ from: [{ podSelector: {} }] }] },
+    });
+    await expect.poll(() => answersToStranger([webUi, metrics]), poll).toBe('TimeoutError TimeoutError');
+    await paste(line);
+    await waitForRollout(namespace, `deployment/${release}-ui`);
+    await expectWholeNetwork();
+    expect(await answersToStranger([metrics])).toBe('TimeoutError');
+  });
 });

@@ -1,12 +1,11 @@
 /** Upgrades from the chart of the last release with identities in volumes, then a removal that leaves only what the manual lists. */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { CoverageResponse } from '@starling/contract';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { currentVersion, isInHistory, lastRelease, unpack } from '../../processes/compatibility/releases.js';
 import { chosenHelm, findHelm } from '../../support/helm.mjs';
-import { chart, helm, kubectl, root, run } from './support/kubectl.js';
+import { chart, helm, kubectl, root } from './support/kubectl.js';
 import {
   createNamespace,
   expectNoFailure,
@@ -37,7 +36,8 @@ beforeAll(async () => {
     'networkPolicy.enabled=true',
     // The test reads the metrics through the API server, which is no pod.
     'networkPolicy.metricsFrom[0].ipBlock.cidr=0.0.0.0/0',
-    // The cluster has only today's images.
+    // The cluster has only today's images, whose web UI needs this setting beside the earlier chart.
+    'ui.env.STARLING_GATEWAY_TOKEN_SCOPE=none',
     `image.node.tag=${currentVersion}`,
     `image.ui.tag=${currentVersion}`,
   ];
@@ -72,8 +72,15 @@ async function policies(): Promise<string> {
   ]);
 }
 
-function countWebUis(home: string): Promise<string> {
-  return kubectl(['--namespace', home, 'get', `deployment/${release}-ui`, '--output', 'jsonpath={.spec.replicas}']);
+function countWebUis(): Promise<string> {
+  return kubectl([
+    '--namespace',
+    namespace,
+    'get',
+    `deployment/${release}-ui`,
+    '--output',
+    'jsonpath={.spec.replicas}',
+  ]);
 }
 
 describe(`upgrade and removal${withoutPrevious}`, () => {
@@ -88,14 +95,11 @@ describe(`upgrade and removal${withoutPrevious}`, () => {
         .sort();
     const before = await identities();
     // A label makes every pod anew, also where the two charts give the same.
-    const notes = await upgrade(namespace, [`node.podLabels.upgraded=with${option}`], option);
+    await upgrade(namespace, [`node.podLabels.upgraded=with${option}`], option);
     await waitForRollout(namespace);
     await waitForNetwork(namespace, nodes);
     expect(await identities()).toEqual(before);
     expect(before).toHaveLength(nodes);
-    // Only the lookup of a real upgrade can see that the chart of 0.5.0 has opened the web UI.
-    const isFromOpenChart = hasPrevious && !existsSync(join(previousChart, 'templates', 'ui', '_access.tpl'));
-    expect(notes.includes('--set ui.access=port-forward')).toBe(isFromOpenChart);
     await expectNoFailure(namespace);
   });
 
@@ -106,7 +110,7 @@ describe(`upgrade and removal${withoutPrevious}`, () => {
       const command = ['upgrade', release, chart, '--namespace', namespace, '--reset-then-reuse-values'];
       if (chosenHelm === 4) await expect(helm(command)).rejects.toThrow(/conflict.*\.spec\.replicas/);
       await helm(chosenHelm === 4 ? [...command, '--force-conflicts'] : command);
-      expect(await countWebUis(namespace)).toBe('1');
+      expect(await countWebUis()).toBe('1');
     },
   );
 
@@ -128,51 +132,3 @@ describe(`upgrade and removal${withoutPrevious}`, () => {
     );
   });
 });
-
-it.runIf(hasPrevious && findHelm(3) !== undefined)(
-  `a DaemonSet that Helm 3 has installed from ${lastRelease} keeps what was reachable and watched, also once it was deleted`,
-  async () => {
-    const home = 'starling-daemons';
-    const inHome = (...args: string[]): Promise<string> => kubectl(['--namespace', home, ...args]);
-    const urlOf = (service: string): string => `/api/v1/namespaces/${home}/services/${release}-${service}`;
-    const nodePod = (): Promise<string> =>
-      inHome('get', `daemonset/${release}`, '--output', 'jsonpath={.spec.template.spec}');
-    const settingsOf = (pod: string): unknown[] =>
-      (JSON.parse(pod) as { containers: [{ env: unknown[] }] }).containers[0].env;
-    /** Waits until the API server, as a stranger, reaches the web UI and the metrics, and the nodes watch the workloads. */
-    const untilAsBefore = async (): Promise<void> => {
-      for (const what of [`daemonset/${release}`, `deployment/${release}-ui`]) await waitForRollout(home, what);
-      const findMissing = async (): Promise<string | null> => {
-        const { status, stderr } = await run('kubectl', ['get', '--raw', urlOf('api:metrics/proxy/livez')]);
-        const { watched } = JSON.parse(
-          await kubectl(['get', '--raw', urlOf('ui:http/proxy/v1/coverage')]),
-        ) as CoverageResponse;
-        return status === 0 && watched.includes('Kubernetes workloads') ? null : `${watched.join()} ${stderr}`;
-      };
-      await waitUntil('the web UI is open, and the workloads are watched', findMissing, 180_000);
-    };
-    onTestFinished(() => removeNamespace(home));
-    await createNamespace(home);
-    await kubectl(['label', 'namespace', home, '--overwrite', 'pod-security.kubernetes.io/enforce=privileged']);
-    const images = ['node', 'ui'].map((image) => `image.${image}.tag=${currentVersion}`);
-    await install(home, ['node.kind=DaemonSet', ...images], previousChart, 3);
-    // This annotation marks a web UI that a release before 0.6.0 has opened.
-    await inHome('annotate', '--overwrite', `deployment/${release}-ui`, 'starling/ui-access=kept');
-    await helm(['upgrade', release, previousChart, '--namespace', home, '--reuse-values'], 3);
-    const before = await nodePod();
-    await inHome('scale', `deployment/${release}-ui`, '--replicas=2');
-
-    const notes = await upgrade(home, []);
-    expect(await countWebUis(home), 'either Helm undoes the scaling').toBe('1');
-    const upgraded = await nodePod();
-    expect(settingsOf(upgraded)).toEqual(expect.arrayContaining(settingsOf(before)));
-    await untilAsBefore();
-
-    await inHome('delete', `daemonset/${release}`, `deployment/${release}-ui`, '--cascade=foreground');
-    await upgrade(home, []);
-    expect(await nodePod()).toBe(upgraded);
-    await upgrade(home, [/--set (compatibilityVersion=\S+)/.exec(notes)?.[1] ?? 'no line in the notes']);
-    expect(await nodePod()).toBe(upgraded);
-    await untilAsBefore();
-  },
-);

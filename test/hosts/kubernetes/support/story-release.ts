@@ -31,6 +31,7 @@ export class StoryRelease {
   #chat: Chat | undefined;
   #forward: Forward | undefined;
   #manifest: string | undefined;
+  #options: readonly string[] = [];
 
   constructor(name: string) {
     this.namespace = `starling-story-${name}`;
@@ -47,7 +48,7 @@ export class StoryRelease {
    */
   async install(variant: Variant, further: readonly string[], from: string = chart): Promise<void> {
     const { namespace } = this;
-    const { prepare, options = [], podSecurity = 'privileged', isRendered } = variant;
+    const { prepare, options = [], podSecurity = 'privileged', isRendered, installer } = variant;
     await createNamespace(namespace);
     await kubectl([
       'label',
@@ -57,8 +58,8 @@ export class StoryRelease {
       `pod-security.kubernetes.io/enforce=${podSecurity}`,
     ]);
     this.#chat = await openChat();
-    const all = [
-      ...[release, from, '--namespace', namespace, ...options, ...((await prepare?.(namespace)) ?? [])],
+    this.#options = [
+      ...['--namespace', namespace, ...options, ...((await prepare?.(namespace)) ?? [])],
       ...[
         ...standardValues,
         ...common,
@@ -66,13 +67,23 @@ export class StoryRelease {
         ...further,
       ],
     ];
-    if (isRendered === true) {
-      this.#manifest = await helm(['template', ...all, '--api-versions', 'cert-manager.io/v1', '--skip-tests']);
-      await kubectl(['apply', '--server-side', '--filename', '-'], this.#manifest);
-    } else await helm(['install', ...all]);
+    if (isRendered === true) await this.applyRendered(from);
+    else await helm(['install', release, from, ...this.#options], installer);
+    await this.untilRolledOut();
+  }
+
+  /** Applies what `helm template` renders from a chart with the options of the installation. */
+  async applyRendered(from: string): Promise<void> {
+    // Argo CD names the APIs of the cluster in this way.
+    const rendering = ['--api-versions', 'cert-manager.io/v1', '--skip-tests'];
+    this.#manifest = await helm(['template', release, from, ...this.#options, ...rendering]);
+    await kubectl(['apply', '--server-side', '--filename', '-'], this.#manifest);
+  }
+
+  async untilRolledOut(): Promise<void> {
     // Seven variants start at once on two cores, which can take longer than one wait of kubectl.
     for (const workload of [`daemonset/${release}`, `deployment/${release}-ui`])
-      await this.until(`${workload} is ready`, () => waitForRollout(namespace, workload).then(() => null));
+      await this.until(`${workload} is ready`, () => waitForRollout(this.namespace, workload).then(() => null));
   }
 
   /** Asks the web UI through a port-forward. */

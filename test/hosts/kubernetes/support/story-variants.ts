@@ -1,5 +1,6 @@
 /** The ways in which people install the chart. test/stages.mjs says which cluster each variant needs. */
 import { join } from 'node:path';
+import type { HelmVersion } from '../../../support/helm.mjs';
 import { chart, kubectl } from './kubectl.js';
 import { apply } from './machines.js';
 import { monitoringSkipReason } from './prometheus.js';
@@ -12,6 +13,8 @@ export interface Variant {
   readonly podSecurity?: 'restricted';
   /** True for `helm template` with `kubectl apply`, which renders as Argo CD does. */
   readonly isRendered?: true;
+  /** The Helm that installs, if it is not the chosen one. */
+  readonly installer?: HelmVersion;
 }
 
 /** The names of the variants that this run tells. The gate sets none. */
@@ -100,7 +103,7 @@ export const variants: Readonly<Record<string, Variant>> = {
     ]),
   },
   restricted: { podSecurity: 'restricted', options: assignments(['node.access=pod']) },
-  template: { isRendered: true, options: assignments(['compatibilityVersion=0.7.0']) },
+  template: { isRendered: true },
   ipv6: { options: assignments(['node.listenAddress=[::]']) },
   oldest: {},
 };
