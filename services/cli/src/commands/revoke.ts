@@ -1,7 +1,7 @@
 /** `starling revoke`: signs a revocation, hands it to one node, and waits until the others confirm it. */
 import { printable, stateText } from '@starling/contract';
 import { mergeRevocations, type Revocation, revocationsIn, revocationsKind } from '@starling/features';
-import { readTextFile } from '@starling/runtime';
+import { readForeignFile } from '@starling/runtime';
 import { keyIdOf, OpenSslCertificate, parseCertificates } from '@starling/runtime/certificates';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
@@ -135,7 +135,7 @@ async function silenceWarnings(
 function readKeyId(file: string, name: string): string {
   if (!isHostName(name))
     throw new UsageError(`"${name}" cannot be a name: use 1 to 63 letters, digits, dots and hyphens.`);
-  const leaf = parseCertificates(readTextFile(file))?.find(({ ca }) => !ca);
+  const leaf = parseCertificates(readForeignFile(file))?.find(({ ca }) => !ca);
   if (leaf === undefined) throw new CommandError(`${file} contains no leaf certificate in PEM form.`);
   return keyIdOf(new OpenSslCertificate(leaf.raw).decoded);
 }

@@ -13,7 +13,7 @@ import { commandName } from '../installation.js';
 import { signPolicy, sizeErrorOf } from '../policy/applying.js';
 import { validPolicyOf } from '../policy/policy-file.js';
 import { CommandError, UsageError } from '../usage.js';
-import { readIfPresent, rootFilesIn } from './host-folder.js';
+import { readIfPresent, readPemIfPresent, rootFilesIn } from './host-folder.js';
 import { type KubernetesRelease, readKubernetesRelease } from './kubernetes-release.js';
 import type { OperatorFolder } from './operator-folder.js';
 
@@ -103,7 +103,7 @@ function saveRoots(folder: OperatorFolder, { name, roots, bundle }: KubernetesCl
 
 function trustedRoots(folder: OperatorFolder, exceptFile?: string): string[] {
   const files = rootFilesIn(folder.file('trust'), exceptFile);
-  return [...new Set(files.flatMap((file) => rootsIn(readIfPresent(folder.file('trust', file)))))];
+  return [...new Set(files.flatMap((file) => rootsIn(readPemIfPresent(folder.file('trust', file)))))];
 }
 
 function rootsIn(pem: string): string[] {

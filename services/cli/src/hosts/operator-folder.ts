@@ -5,7 +5,7 @@ import { homedir, hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { EntrySigner, Revocation } from '@starling/features';
 import { formatSpiffeId } from '@starling/gossip/format';
-import { readTextFile } from '@starling/runtime';
+import { readForeignFile, readTextFile } from '@starling/runtime';
 import { keyIdOf, OpenSslCertificate, parsePrivateKey, readRoots } from '@starling/runtime/certificates';
 import { makeLeaf, makeRoot, readRoot } from '../authority/authority.js';
 import { makeFolder, writeFileAtomically } from '../files.js';
@@ -112,7 +112,7 @@ export class OperatorFolder {
     makeFolder(this.file('trust'), 0o700);
     this.#writeJson(operatorKeys, oldKeysFile);
     for (const name of rootFilesIn(old.file('trust'), 'ca.crt'))
-      writeFileAtomically(this.file('trust', name), readTextFile(old.file('trust', name)), 0o644);
+      writeFileAtomically(this.file('trust', name), readForeignFile(old.file('trust', name)), 0o644);
     writeFileAtomically(this.file('trust', oldRootFile), readTextFile(old.file('ca.crt')), 0o644);
   }
 

@@ -19,7 +19,7 @@ import { makeFolder, writeFileAtomically } from '../files.js';
 import { signPolicy } from '../policy/applying.js';
 import { verifiedEntries } from '../signed-entries.js';
 import { CommandError } from '../usage.js';
-import { readIfPresent } from './host-folder.js';
+import { readIfPresent, readPemIfPresent } from './host-folder.js';
 import { formatInvitation, isTextList } from './invitation.js';
 import { makeInvitation } from './keyed-invitation.js';
 import type { InvitationOrder, OperatorFolder } from './operator-folder.js';
@@ -65,7 +65,7 @@ const archiveFolder = 'replaced';
 export function knownHostsOf(folder: OperatorFolder, nowMs: number): KnownHost[] {
   const archived = existsSync(folder.file(archiveFolder)) ? readdirSync(folder.file(archiveFolder)) : [];
   const files = [['ca.crt'], ['trust', 'ca.crt'], ...archived.map((name) => [archiveFolder, name, 'ca.crt'])];
-  const roots = files.flatMap((names) => parseCertificates(readIfPresent(folder.file(...names))) ?? []);
+  const roots = files.flatMap((names) => parseCertificates(readPemIfPresent(folder.file(...names))) ?? []);
   const rootEndsMs = new Set(roots.map(({ validTo }) => Date.parse(validTo)));
   return folder.admittedHosts(0).flatMap(({ name, sshDestination, pageKey, isSender, expiresAt }) => {
     const endMs = Date.parse(expiresAt);

@@ -2,10 +2,11 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { readOptionalTextFile } from '@starling/runtime';
 import { makeFolder, writeFileAtomically } from '../files.js';
 import { packageRoot } from '../installation.js';
 import { CommandError } from '../usage.js';
-import { type HostProgram, readIfPresent, systemMetricsFolder } from './host-folder.js';
+import { type HostProgram, systemMetricsFolder } from './host-folder.js';
 
 /** Where the Debian package installs the program. It brings the units too. */
 const debianRoot = '/usr/lib/starling';
@@ -109,7 +110,7 @@ export function removeUnit(program: HostProgram): void {
 
 /** Returns whether there was a unit that `join` has written. */
 function removeWrittenUnit(program: HostProgram): boolean {
-  const isWritten = readIfPresent(unitFile(program)).startsWith(writtenMark);
+  const isWritten = readOptionalTextFile(unitFile(program)).startsWith(writtenMark);
   if (isWritten) rmSync(unitFile(program));
   if (isWritten && program === 'node') rmSync(sliceFile, { force: true });
   return isWritten;
