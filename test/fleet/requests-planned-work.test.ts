@@ -9,7 +9,7 @@ import type { Machine } from './rig/machine.js';
 import { countRequests, type SiteTraffic } from './rig/router.js';
 import type { Duration } from './rig/time.js';
 
-const settings = { STARLING_ENTRANCES: 'notify', STARLING_LOGS: 'true' };
+const settings = { STARLING_ENTRANCES: 'notify', STARLING_LOGS: 'true', STARLING_ANNOUNCE_SILENCES: 'false' };
 
 async function textsAfter(fleet: Fleet, duration: Duration): Promise<string[]> {
   await fleet.run(duration);

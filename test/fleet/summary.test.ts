@@ -52,6 +52,7 @@ it('a muted outage still counts as an incident', async () => {
   const fleet = await Fleet.start({
     machines: hosts(1),
     policy: { checks: { shop: 'http://host-1/' }, mutes: { shop: { rule: 'check-down:shop' } } },
+    settings: { STARLING_ANNOUNCE_SILENCES: 'false' },
     warmUp: '4m',
   });
   const { entries } = await fleet.api('getSummary', { query: { from: '1m' } });
