@@ -6,7 +6,7 @@ import https from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { type GatewayStatus, type Problem, paths } from '@starling/contract';
+import { apiRoutes, type GatewayStatus, type Problem, paths, type SignOutsResponse } from '@starling/contract';
 import { type Gateway, openGateway } from '@starling/gateway';
 import { type Certificates, TrustedRoots } from '@starling/runtime/certificates';
 import { createLog } from '@starling/runtime';
@@ -37,6 +37,9 @@ export class FakeNode {
   readonly healthCheckPaths: string[] = [];
   readonly streams: WebSocket[] = [];
   readonly streamPaths: string[] = [];
+  /** The ids of the ended sessions that the node lists for a gateway. */
+  readonly signOuts: string[] = [];
+  isCatchingUp = false;
   status = 200;
   padding = '';
   streamStatus = 101;
@@ -61,6 +64,8 @@ export class FakeNode {
         if (this.closesReusedConnections && this.#usedConnections.has(request.socket))
           return void request.socket.destroy();
         this.#usedConnections.add(request.socket);
+        const isOwnReading = request.url === apiRoutes.listSignOuts.path && 'starling-health-check' in request.headers;
+        if (isOwnReading) return void response.writeHead(this.status).end(JSON.stringify(this.#signOutsAnswer()));
         response
           .writeHead(this.status, { 'content-type': 'application/json', 'x-secret': 'not for pages' })
           .end(JSON.stringify({ path: request.url, detail: 'words of the node', padding: this.padding }));
@@ -83,6 +88,15 @@ export class FakeNode {
     await new Promise<void>((resolve, reject) => server.listen(this.#port, host, resolve).on('error', reject));
     this.#port = (server.address() as AddressInfo).port;
     this.#server = server;
+  }
+
+  #signOutsAnswer(): SignOutsResponse | Pick<Problem, 'status'> {
+    if (this.status !== 200) return { status: this.status };
+    const time = new Date().toISOString();
+    return {
+      asOf: { node: id, name: 'here', time, ...(this.isCatchingUp && { catchingUpSince: time }) },
+      signOuts: this.signOuts.map((session) => ({ session, expires: time })),
+    };
   }
 
   /** Closes all connections at once, like a killed process. Includes those in their handshake, which `server.close` waits for. */

@@ -20,3 +20,4 @@ export * from './routes/on-call.js';
 export * from './routes/kubernetes.js';
 export * from './routes/reports.js';
 export * from './routes/series.js';
+export * from './routes/sign-outs.js';

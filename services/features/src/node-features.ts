@@ -32,6 +32,7 @@ import { membershipFeature } from './members/presence/node.js';
 import { restartsFeature } from './members/restarts/node.js';
 import { revocationsFeature } from './members/revocations/node.js';
 import { seedsFeature } from './members/seeds/node.js';
+import { signOutsFeature } from './members/sign-outs/node.js';
 import { tracesFeature } from './members/traces/node.js';
 import { changesDuring } from './past/changes/during.js';
 import { changesFeature } from './past/changes/node.js';
@@ -79,6 +80,7 @@ const features = {
   revocations: revocationsFeature,
   seeds: seedsFeature,
   series: seriesFeature,
+  signOuts: signOutsFeature,
   silences: silencesFeature,
   traces: tracesFeature,
   trail: trailFeature,
@@ -181,5 +183,6 @@ export const nodeFeatures = listFeatures(features, async (start, node, evaluator
   await start.traces({ nodesWithout });
   await start.trail();
   await start.workloads({ policy, handOver, findings, lastFindings, silencedLabelKeys });
+  await start.signOuts({ noteLapse });
   return { checks, ownLongHistory };
 });

@@ -56,3 +56,4 @@ export { containerStatesKind } from './records/container-states.js';
 export { containerLinksKind } from './traffic/dependencies/containers/links.js';
 export { traceKind } from './members/traces/record.js';
 export { cutKind } from './records/cut-record.js';
+export { signOutsKind } from './members/sign-outs/record.js';

@@ -5,6 +5,7 @@ import type { Needs } from './core/needs.js';
 import { announceEphemeral, ephemeralSettings } from './members/presence/ephemeral.js';
 import { revocationsFeature } from './members/revocations/node.js';
 import { seedsFeature } from './members/seeds/node.js';
+import { signOutsFeature } from './members/sign-outs/node.js';
 import { tracesFeature } from './members/traces/node.js';
 
 const ephemeralFeature: Feature<typeof ephemeralSettings, Needs<'retireSelf'>> = {
@@ -19,6 +20,7 @@ const features = {
   ephemeral: ephemeralFeature,
   revocations: revocationsFeature,
   seeds: seedsFeature,
+  signOuts: signOutsFeature,
   traces: tracesFeature,
 };
 
@@ -30,5 +32,6 @@ export const telemetryFeatures = listFeatures(features, async (start, node) => {
   await start.revocations({ noteLapse, isRevoked, setRevoked });
   await start.seeds({ noteLapse, setSeeds, dependentPeers });
   await start.traces({ nodesWithout });
+  await start.signOuts({ noteLapse });
   return {};
 });

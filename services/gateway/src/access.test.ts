@@ -11,7 +11,7 @@ import {
 } from '@starling/contract';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { problemOf, useGatewayRig } from '../../../test/support/gateway-rig.js';
-import { hasSession, readTokenFile, sessionCookie, signInTicket, ticketLifetimeMs, UsedTickets } from './token.js';
+import { readTokenFile, sessionCookie, signedSessionOf, signInTicket, ticketLifetimeMs, UsedTickets } from './token.js';
 
 const token = 'correct-horse-battery-staple';
 const bearer = { authorization: `Bearer ${token}` };
@@ -117,10 +117,10 @@ describe('a token for everything', () => {
 
 it('a session ends at its time and with its token, and its time cannot be changed', () => {
   const cookie = sessionCookie(token, 2_000);
-  expect(hasSession({ cookies: cookie }, token, 1_999)).toBe(true);
-  expect(hasSession({ cookies: cookie }, token, 2_000)).toBe(false);
-  expect(hasSession({ cookies: cookie }, `${token}2`, 1_000)).toBe(false);
-  expect(hasSession({ cookies: cookie.replace('=2000.', '=9000.') }, token, 1_000)).toBe(false);
+  expect(signedSessionOf({ cookies: cookie }, token, 1_999)).toEqual({ id: '2000', expiresAtMs: 2_000 });
+  expect(signedSessionOf({ cookies: cookie }, token, 2_000)).toBeUndefined();
+  expect(signedSessionOf({ cookies: cookie }, `${token}2`, 1_000)).toBeUndefined();
+  expect(signedSessionOf({ cookies: cookie.replace('=2000.', '=9000.') }, token, 1_000)).toBeUndefined();
 });
 
 it('a ticket cannot be used again after a restart of the gateway', () => {

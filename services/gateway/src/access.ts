@@ -13,8 +13,8 @@ import {
 } from '@starling/contract';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { PersonReader } from './people.js';
+import type { SignOuts } from './sign-outs.js';
 import {
-  hasSession,
   hasToken,
   sessionCookie,
   sessionCookieName,
@@ -22,6 +22,8 @@ import {
   sessionSecret,
   type ShownSession,
   shownToken,
+  type SignedSession,
+  signedSessionOf,
   ticketLifetimeMs,
   ticketSessionLifetimeMs,
   UsedTickets,
@@ -41,30 +43,49 @@ const signedPaths: ReadonlySet<string | undefined> = new Set([
   paths.page,
 ]);
 
-/** Call it before any other route is added. `access` is undefined for a gateway without a token. */
+const unstoredSignOutWarning =
+  'You are signed out, but a copy of this session still works at other replicas of the gateway, and after its restart. ' +
+  'To end all sessions, replace the token. No node has stored the sign-out:';
+
+export interface AccessCheckOptions {
+  /** Undefined for a gateway without a token. */
+  readonly access: Access | undefined;
+  readonly signOuts: SignOuts;
+  readonly personOf: PersonReader;
+  readonly canEditPolicy: () => boolean;
+  readonly place: Pick<Session, 'installation' | 'release'>;
+}
+
+/** Call it before any other route is added. Returns a function that tells by which session a request was admitted. */
 export function addAccessCheck(
   app: FastifyInstance,
-  access: Access | undefined,
-  personOf: PersonReader,
-  canEditPolicy: () => boolean = () => false,
-  place: Pick<Session, 'installation' | 'release'> = {},
-): void {
+  { access, signOuts, personOf, canEditPolicy, place }: AccessCheckOptions,
+): (request: FastifyRequest) => SignedSession | undefined {
   const usedTickets = new UsedTickets(Date.now());
-  const isAuthorized = (request: FastifyRequest, { token }: Access): boolean =>
-    hasToken(request.headers, token()) ||
-    hasSession(shownSession(request), token(), Date.now()) ||
-    personOf(request)?.source === 'proxy';
+  const admittingSessions = new WeakMap<FastifyRequest, SignedSession>();
+  const needsNoSession = (request: FastifyRequest, { token }: Access): boolean =>
+    hasToken(request.headers, token()) || personOf(request)?.source === 'proxy';
+  /** @throws ProblemError if no node tells whether the session has ended */
+  const openSessionOf = async (request: FastifyRequest, { token }: Access): Promise<SignedSession | undefined> => {
+    const session = signedSessionOf(shownSession(request), token(), Date.now());
+    if (session === undefined || signOuts.has(session)) return undefined;
+    await signOuts.update();
+    return signOuts.has(session) ? undefined : session;
+  };
   const sessionOf = (isSignedIn: boolean): Session => ({
     tokenScope: access?.scope ?? 'none',
     isSignedIn,
     ...(canEditPolicy() && { canEditPolicy: true }),
     ...place,
   });
-  app.addHook('onRequest', (request, reply, done) => {
-    const isRejected = access !== undefined && needsToken(request, access) && !isAuthorized(request, access);
+  app.addHook('onRequest', async (request, reply) => {
+    if (access !== undefined && needsToken(request, access) && !needsNoSession(request, access)) {
+      const session = await openSessionOf(request, access);
+      if (session === undefined) throw rejection(request, reply);
+      admittingSessions.set(request, session);
+    }
     const { secret: _secret, ...query } = request.query as { readonly secret?: unknown };
     if (request.routeOptions.url === paths.stream) request.query = query;
-    done(isRejected ? rejection(request, reply) : undefined);
   });
   // After status 401, a browser forgets the password that it has sent for a reverse proxy, and asks the user again.
   app.addHook('onSend', ({ headers }, reply, payload, done) => {
@@ -72,12 +93,16 @@ export function addAccessCheck(
     if (reply.statusCode === 401 && isBrowser && /^Basic /i.test(headers.authorization ?? '')) void reply.code(403);
     done(null, payload);
   });
-  app.get(paths.session, (request): Session => {
+  app.get(paths.session, async (request): Promise<Session> => {
     const person = personOf(request);
-    const session = sessionOf(access !== undefined && isAuthorized(request, access));
+    // This answer admits nothing, so a user stays signed in, and can sign out, while no node answers.
+    const isSignedIn =
+      access !== undefined &&
+      (needsNoSession(request, access) || (await openSessionOf(request, access).then(Boolean, () => true)));
+    const session = sessionOf(isSignedIn);
     return person?.source === 'proxy' ? { ...session, person } : session;
   });
-  app.post(paths.session, (request, reply): Session => {
+  app.post(paths.session, async (request, reply): Promise<Session> => {
     if (access === undefined) return sessionOf(false);
     const ticket = usedTickets.redeem(shownToken(request.headers) ?? '', access.token(), Date.now());
     if (ticket === 'expired' || ticket === 'used')
@@ -87,10 +112,15 @@ export function addAccessCheck(
       );
     // A session must not prolong itself.
     if (ticket !== 'valid' && !hasToken(request.headers, access.token())) throw rejection(request, reply);
+    // A browser that signs in again continues its session, so that one sign-out also ends the streams of its older tabs.
+    const previous = await openSessionOf(request, access).catch(() => undefined);
+    const nowMs = Date.now();
     const lifetimeMs = ticket === 'valid' ? ticketSessionLifetimeMs : sessionLifetimeMs;
+    const expiresAtMs = Math.max(nowMs + lifetimeMs, previous?.expiresAtMs ?? 0);
     // A program keeps its cookies to itself, and needs no secret.
-    const id = request.headers[pageOriginHeader] === undefined ? undefined : randomBytes(12).toString('hex');
-    setCookie(request, reply, sessionCookie(access.token(), Date.now() + lifetimeMs, id), lifetimeMs);
+    const isBrowser = request.headers[pageOriginHeader] !== undefined;
+    const id = isBrowser ? (previous?.id ?? randomBytes(12).toString('hex')) : undefined;
+    setCookie(request, reply, sessionCookie(access.token(), expiresAtMs, id), expiresAtMs - nowMs);
     return { ...sessionOf(true), ...(id !== undefined && { secret: sessionSecret(access.token(), id) }) };
   });
   app.post(paths.signInTickets, (request, reply): SignInTicket => {
@@ -103,10 +133,14 @@ export function addAccessCheck(
       sessionDays: ticketSessionLifetimeMs / 86_400_000,
     };
   });
-  app.delete(paths.session, (request, reply) => {
-    if (access !== undefined) setCookie(request, reply, `${sessionCookieName(access.token())}=`, 0);
-    return sessionOf(false);
+  app.delete(paths.session, async (request, reply): Promise<Session> => {
+    if (access === undefined) return sessionOf(false);
+    setCookie(request, reply, `${sessionCookieName(access.token())}=`, 0);
+    const session = signedSessionOf(shownSession(request), access.token(), Date.now());
+    const reason = session === undefined ? null : await signOuts.add(session);
+    return { ...sessionOf(false), ...(reason !== null && { warning: `${unstoredSignOutWarning} ${reason}` }) };
   });
+  return (request) => admittingSessions.get(request);
 }
 
 function shownSession({ headers, query, routeOptions }: FastifyRequest): ShownSession {
@@ -140,5 +174,8 @@ function rejection({ headers }: FastifyRequest, reply: FastifyReply): ProblemErr
 /** Without `Path`, the browser uses the folder of the request, which is also right behind a proxy that adds a prefix. */
 function setCookie({ headers }: FastifyRequest, reply: FastifyReply, cookie: string, lifetimeMs: number): void {
   const secure = headers.origin?.startsWith('https:') === true ? '; Secure' : '';
-  void reply.header('set-cookie', `${cookie}; Max-Age=${lifetimeMs / 1_000}; HttpOnly; SameSite=Strict${secure}`);
+  void reply.header(
+    'set-cookie',
+    `${cookie}; Max-Age=${Math.floor(lifetimeMs / 1_000)}; HttpOnly; SameSite=Strict${secure}`,
+  );
 }

@@ -79,6 +79,11 @@ export const gatewayLimits = {
   returnAfterMs: 30_000,
   /** The status of a target is unknown if it was not contacted for this time, which covers several probes. */
   targetStatusMaxAgeMs: 30_000,
+  /** How often the sign-outs are read while a session has an open stream, and how old they may be for a request. */
+  signOutsIntervalMs: 2_000,
+  signOutsMaxAgeMs: 3_000,
+  /** Ended sessions in memory. The nodes store about 100. */
+  maxSignOuts: 10_000,
   /** Time for pages to answer the close of their stream. */
   closeDeadlineMs: 500,
 } as const;

@@ -31,6 +31,7 @@ import { addProxy, querystring } from './proxy.js';
 import { Relay } from './relay.js';
 import { followRevocations } from './revocations.js';
 import { type GatewaySettings, isExposed } from './settings.js';
+import { SignOuts } from './sign-outs.js';
 import type { TargetSettings } from './target-list.js';
 import type { Target } from './target.js';
 import { Targets, type TargetsOptions } from './targets.js';
@@ -163,7 +164,14 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   const personOf = personReader(settings);
   // Without a token, anybody who reaches the gateway could edit the policy.
   const editorPath = options.access === undefined && isExposed(settings) ? null : settings.policyEditor;
-  addAccessCheck(app, options.access, personOf, () => hasEditor(editorPath), placeOf(settings));
+  const signOuts = new SignOuts({ targets, failover, random });
+  const admittingSessionOf = addAccessCheck(app, {
+    access: options.access,
+    signOuts,
+    personOf,
+    canEditPolicy: () => hasEditor(editorPath),
+    place: placeOf(settings),
+  });
   app.addHook('preHandler', () => failover.onRequest());
   app.get(paths.gateway, { schema: { querystring } }, (request): GatewayStatus => {
     const { name, upstream } = selectedBy(request) ?? targets.designated;
@@ -188,6 +196,9 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
       const page = new PageStream({ socket, resume, ipPrefixes: ipPrefixesOf(request.ip) });
       pages.add(page);
       page.onClose(() => pages.delete(page));
+      const session = admittingSessionOf(request);
+      const end = (): void => page.close(webSocketCloseCodes.policyViolation, 'the session has ended');
+      if (session !== undefined) page.onClose(signOuts.watch(session, end));
       if (pages.size > gatewayLimits.maxStreams) evictOne();
       const { fallback } = failover;
       if (relay === defaultRelay && fallback !== null) page.send({ type: 'fallback', fallback });

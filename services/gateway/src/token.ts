@@ -49,8 +49,8 @@ export function hasToken(headers: IncomingHttpHeaders, token: string): boolean {
 }
 
 /**
- * `name=value` of a session cookie. It is signed with the token and stored nowhere, so every replica accepts it, and a new token
- * ends all sessions.
+ * `name=value` of a session cookie. The cookie is signed with the token, so every replica accepts it, and a new token
+ * ends all sessions. Only the end of a session is stored (sign-outs.ts).
  * @param id only for the session of a browser, whose cookie then works only together with `sessionSecret`
  */
 export function sessionCookie(token: string, expiresAtMs: number, id?: string): string {
@@ -79,19 +79,28 @@ export interface ShownSession {
   readonly streamSecret?: string | undefined;
 }
 
-export function hasSession(
+export interface SignedSession {
+  /** Names the session in the gossip, so it is not derived from the token. The session of a program is named by its expiry. */
+  readonly id: string;
+  readonly expiresAtMs: number;
+}
+
+/** Returns the unexpired session that a request shows, even if its user has signed out. */
+export function signedSessionOf(
   { cookies = '', secret = '', streamSecret = '' }: ShownSession,
   token: string,
   nowMs: number,
-): boolean {
-  return cookies.split(';').some((cookie) => {
+): SignedSession | undefined {
+  for (const cookie of cookies.split(';')) {
     const [, expiry, id] = /^\s*starling-\w+=(\d+)\.(?:(\w+)\.)?/.exec(cookie) ?? [];
-    if (!(Number(expiry) > nowMs) || !isSameSecret(cookie.trim(), sessionCookie(token, Number(expiry), id)))
-      return false;
-    if (id === undefined) return true;
+    const expiresAtMs = Number(expiry);
+    if (!(expiresAtMs > nowMs) || !isSameSecret(cookie.trim(), sessionCookie(token, expiresAtMs, id))) continue;
+    if (id === undefined) return { id: String(expiresAtMs), expiresAtMs };
     const expected = sessionSecret(token, id);
-    return isSameSecret(secret, expected) || isSameSecret(streamSecret, expected.slice(0, streamSecretLength));
-  });
+    if (isSameSecret(secret, expected) || isSameSecret(streamSecret, expected.slice(0, streamSecretLength)))
+      return { id, expiresAtMs };
+  }
+  return undefined;
 }
 
 /** Returns the secret of a sign-in link. Like a session, a ticket is signed with the token and stored nowhere. */

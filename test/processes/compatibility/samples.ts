@@ -59,6 +59,7 @@ import { openState } from '../../../services/features/src/core/state.js';
 import { VirtualTime } from '../../../services/features/src/platform/virtual-time.fixture.js';
 import { type ReplicaContext, replicate } from '../../../services/features/src/core/replicated/node.js';
 import { evidenceFile, notesFile } from '../../../services/features/src/past/reports/kept.js';
+import { signOutsKind } from '../../../services/features/src/members/sign-outs/record.js';
 import { decodeNote, encodeNote, incidentNotesKind } from '../../../services/features/src/past/reports/record.js';
 import { peaksFile } from '../../../services/features/src/host/forecasts/stored-peaks.js';
 import {
@@ -473,6 +474,12 @@ export const samples: Readonly<Record<string, Sample>> = {
   'stalls.json': textSample(JSON.stringify, (text) => parseState(stallsFile, text), [
     { atMs: timeMs, durationMs: 4_200 },
   ]),
+  'sign-outs.json': replicaSample(
+    signOutsKind,
+    { key: '0123456789abcdef01234567', expiresAtMs: timeMs + 3_600_000, value: new Uint8Array() },
+    ({ key }) => key,
+    '0123456789abcdef01234567',
+  ),
   'silences.json': replicaSample(
     silencesKind,
     { key: '0123abcd', expiresAtMs: timeMs + 3_600_000, value: encodeSilence(silence) },

@@ -88,7 +88,7 @@ describe.skipIf(browserSkipReason !== '')(`A person${browserSkipReason}`, () => 
 
   it('reads the scope and the ports, and retires a port with one click', async () => {
     await expect.poll(() => node.get('/v1/scope'), { timeout: deadlineMs }).toMatchObject({ ports: 2 });
-    const { page } = await openSignedIn('?view=table');
+    const { page } = await openSignedIn('?view=list');
     await page.getByRole('button', { name: 'Limits' }).click();
     expect(await page.getByTestId('scope').innerText()).toMatch(/^Watched: .*2 ports$/);
     await page.getByTestId('node-row').getByText('ports 80, 443').click();
@@ -107,7 +107,7 @@ describe.skipIf(browserSkipReason !== '')(`A person${browserSkipReason}`, () => 
   it('sees what changed before a finding, the year of its machine, and its incident after the end', async () => {
     expect((await command('mark', '<b>deploy 42</b>'))[0]).toBe(0);
     fillQueues(node, { '<b>a</b>': 7 });
-    const { page, complaints } = await openSignedIn('?view=table');
+    const { page, complaints } = await openSignedIn('?view=list');
     const row = page.getByRole('button', { name: /Queue <b>a<\/b> is full/ });
     expect(await row.locator('[data-row=changed]').innerText()).toMatch(/ before: "<b>deploy 42<\/b>" was marked$/);
     await row.click();
@@ -143,7 +143,7 @@ describe.skipIf(browserSkipReason !== '')(`A person${browserSkipReason}`, () => 
 
   it('signs in, acknowledges an incident, silences a node and ends the silence', async () => {
     fillQueues(node, { a: 2 });
-    const { page } = await open(`${url}/?view=table`);
+    const { page } = await open(`${url}/?view=list`);
     const press = (name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
     await enterToken(page, 'a-wrong-token');
     await page.getByText('This is not the token of this gateway.').waitFor();
@@ -286,7 +286,7 @@ describe.skipIf(browserSkipReason !== '')(`A person${browserSkipReason}`, () => 
       const proxy = await startRealProxy(program, Number(new URL(url).port));
       onTestFinished(() => proxy.stop());
       const proxied = `https://127.0.0.1:${proxy.port}/starling`;
-      const { page } = await open(`${proxied}?view=table`, { ignoreHTTPSErrors: true, httpCredentials: proxyLogin });
+      const { page } = await open(`${proxied}?view=list`, { ignoreHTTPSErrors: true, httpCredentials: proxyLogin });
       await enterToken(page, token);
       await page.locator('[data-testid=live-state][data-state=live]').waitFor();
       await page.close();

@@ -25,8 +25,13 @@ export const session = object(
       description:
         'Only in the answer to a sign-in of the web UI. Its cookie needs this secret in `Starling-Session-Secret`',
     },
+    warning: {
+      type: 'string',
+      description:
+        'Only in the answer to a sign-out that no node has stored, so that a copy of the cookie may still work',
+    },
   },
-  ['person', 'canEditPolicy', 'installation', 'release', 'secret'],
+  ['person', 'canEditPolicy', 'installation', 'release', 'secret', 'warning'],
 );
 
 export const signInTicket = object({
