@@ -59,8 +59,6 @@ export interface EditorRequest {
   readonly source: string;
   readonly entry: string | null;
   readonly received: string | null;
-  /** The releases that the nodes run. */
-  readonly versions: readonly string[];
 }
 
 /** `entry` is the signed policy, or null if the editor has changed the file that the nodes read. */

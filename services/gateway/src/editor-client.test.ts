@@ -7,7 +7,7 @@ import type { EditorRequest } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
 import { askEditor, hasEditor } from './editor-client.js';
 
-const request: EditorRequest = { edit: '{}', source: 'none', entry: null, received: null, versions: [] };
+const request: EditorRequest = { edit: '{}', source: 'none', entry: null, received: null };
 
 /** Returns the path of a socket that does not exist yet, beside its wake pipe. */
 function makeWakePipe(): string {

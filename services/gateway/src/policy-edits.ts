@@ -2,7 +2,7 @@
  * Passes an edit of the web UI to the policy editor, a separate process behind a Unix socket. The gateway holds no operator
  * key, so it can get only the few kinds of edits that the editor signs.
  */
-import { type NodesResponse, paths, type PolicyResponse, ProblemError } from '@starling/contract';
+import { paths, type PolicyResponse, ProblemError } from '@starling/contract';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { askEditor, hasEditor } from './editor-client.js';
 import { querystring, send } from './proxy.js';
@@ -27,15 +27,11 @@ export function addPolicyEdits(
         'This gateway has no policy editor. Use "starling mute", "starling check" or "starling rules set".',
       );
     const target = targetOf(request);
-    const [policy, network] = (await Promise.all([target.read(paths.policy), target.read(paths.nodes)])) as [
-      Partial<PolicyResponse> | null,
-      Partial<NodesResponse> | null,
-    ];
-    if (policy?.source === undefined || network?.nodes === undefined)
+    const policy = (await target.read(paths.policy)) as Partial<PolicyResponse> | null;
+    if (policy?.source === undefined)
       throw new ProblemError('node-unreachable', `${target.name} did not return its policy. Nothing was changed.`);
     const { source, entry = null, received = null } = policy;
-    const versions = [...new Set(network.nodes.map(({ version }) => version))];
-    const answer = await askEditor(socketPath, { edit: request.query.edit ?? '{}', source, entry, received, versions });
+    const answer = await askEditor(socketPath, { edit: request.query.edit ?? '{}', source, entry, received });
     if (!answer.ok) throw new ProblemError('policy-rejected', answer.reason);
     if (answer.entry === null) return send(target, paths.policy, 'GET', reply);
     const query = new URLSearchParams({ entry: answer.entry, replaces: received ?? '' });

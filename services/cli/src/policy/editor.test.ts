@@ -23,7 +23,6 @@ const requestOf = (edit: object, fields: Partial<EditorRequest> = {}): EditorReq
   source: 'none',
   entry: null,
   received: null,
-  versions: ['0.10.0'],
   ...fields,
 });
 
