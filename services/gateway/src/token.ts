@@ -29,7 +29,7 @@ export function readTokenFile(path: string): string {
   } catch (error) {
     throw new TokenFileError(
       path,
-      `cannot read it (${(error as NodeJS.ErrnoException).code?.replace('EFBIG', 'it is too large') ?? 'unknown error'})`,
+      `cannot read it (${(error as NodeJS.ErrnoException).code?.replace('EFBIG', 'it is too large').replace('EILSEQ', 'it has another encoding than UTF-8') ?? 'unknown error'})`,
     );
   }
   if (/^[!-~]*$/.test(token) && token.length >= minTokenLength && token.length <= maxTokenLength) return token;
