@@ -23,7 +23,7 @@ export type Mute = FromSchema<typeof muteSchema>;
 const threshold = { type: ['number', 'string'] } as const;
 const patterns = { type: 'object', additionalProperties: { type: 'array', items: { type: 'string' } } } as const;
 
-/** The fields of a rule that the web UI and `starling rules set` can write. Release 0.2.0 knows all of these fields. */
+/** The fields of a rule that the web UI and `starling rules set` can write. */
 export const ruleFieldsSchema = {
   type: 'object',
   additionalProperties: false,
