@@ -16,6 +16,7 @@ import { OperatorFolder } from './operator-folder.js';
 import { installedWords } from './ssh.js';
 import { tokenOfHost } from './token.js';
 
+const closedGateway = { STARLING_CLUSTER: 'starling', STARLING_GATEWAY_TOKEN_SCOPE: 'all' };
 const secretTopic = 'ntfy:https://ntfy.sh/new-secret';
 
 /** Gives the invited hosts these interface addresses. Their names lead to `resolved`, or to no address if it is null. */
@@ -79,7 +80,7 @@ it('the first host with the web UI gives all hosts their links, and only its por
   for (const { host } of [first, second])
     expect(host.variables('node')['STARLING_NOTIFY_PAGE_URL']).toBe('http://web-1.lan:8080/');
   expect(first.host.variables('gateway')).toEqual({
-    STARLING_CLUSTER: 'starling',
+    ...closedGateway,
     STARLING_GATEWAY_ALLOWED_HOSTS: 'web-1.lan',
     STARLING_GATEWAY_LISTEN: '0.0.0.0:8080',
   });
@@ -102,7 +103,7 @@ it.each([
   const { folder, invite } = await setUp();
   placeHosts(addresses, resolved);
   const { host, stdout } = await invite('web-1', '--page');
-  expect(host.variables('gateway')).toEqual({ STARLING_CLUSTER: 'starling' });
+  expect(host.variables('gateway')).toEqual(closedGateway);
   expect(host.variables('node')['STARLING_NOTIFY_PAGE_URL']).toBe('http://127.0.0.1:8080/');
   expect(stdout).toContain('ssh -L 8080:127.0.0.1:8080 root@web-1');
   expect(readSavedGateway(folder)).toMatchObject({ ssh: 'root@web-1', token: 'correct-horse-battery' });
@@ -115,7 +116,7 @@ it('a host with a public address opens no port for the default address in an inv
   writeFileSync(folder.file('invitation'), await makeInvitation(folder, order, true));
   const host = new HostFolder(folder.file('host'));
   await runInProcess(['join', folder.file('invitation'), '--dir', host.path]);
-  expect(host.variables('gateway')).toEqual({ STARLING_CLUSTER: 'starling' });
+  expect(host.variables('gateway')).toEqual(closedGateway);
 });
 
 it('an earlier invitation does not change where the web UI listens', async () => {

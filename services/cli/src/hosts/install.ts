@@ -178,7 +178,12 @@ export function installInvitation(host: HostFolder, invitation: CheckedInvitatio
   );
   if (page !== undefined) {
     if (!existsSync(host.tokenFile)) write(host.tokenFile, makeToken(), 'secret');
-    writeProgram('gateway', page, {}, { STARLING_CLUSTER: cluster, ...pageSettingsOf(host, invitation, addresses) });
+    // This scope is the default, but after a rollback, release 0.9.0 would let everybody read without it.
+    const defaults = { STARLING_GATEWAY_TOKEN_SCOPE: 'all' };
+    writeProgram('gateway', page, defaults, {
+      STARLING_CLUSTER: cluster,
+      ...pageSettingsOf(host, invitation, addresses),
+    });
   }
   return changes.includes(true);
 }
