@@ -65,7 +65,7 @@ const networkImports = [
   },
 ];
 
-const features = 'services/features/src';
+const monitor = 'services/monitor/src';
 
 export default tseslint.config(
   { ignores: ['**/dist/**', '**/node_modules/**', '**/*.d.ts', 'test-results/**'] },
@@ -181,13 +181,13 @@ export default tseslint.config(
     },
   })),
   {
-    files: [`${features}/**/*.ts`],
+    files: [`${monitor}/**/*.ts`],
     // These files implement the interfaces through which the features reach the machine and the network.
     ignores: [
       '**/*.{test,fixture}.ts',
-      `${features}/platform/{machine,probes}/**`,
-      `${features}/host/metrics/{mount-prober,platform,user-metrics,user-sources}.ts`,
-      `${features}/alerting/notifications/*-client.ts`,
+      `${monitor}/platform/{machine,probes}/**`,
+      `${monitor}/host/metrics/{mount-prober,platform,user-metrics,user-sources}.ts`,
+      `${monitor}/alerting/notifications/*-client.ts`,
     ],
     rules: {
       'no-restricted-syntax': [
@@ -211,10 +211,10 @@ export default tseslint.config(
   },
   {
     files: [
-      'services/features/src/**/{record,findings}.ts',
-      'services/features/src/{index,record-kinds,status-findings}.ts',
-      'services/features/src/core/{finder,seed-list}.ts',
-      'services/features/src/records/{record-kind,history/*recap}.ts',
+      'services/monitor/src/**/{record,findings}.ts',
+      'services/monitor/src/{record-kind-list,record-kinds,status-findings}.ts',
+      'services/monitor/src/core/{finder,seed-list}.ts',
+      'services/monitor/src/records/{record-kind,history/*recap}.ts',
     ],
     rules: {
       'no-restricted-globals': ['error', 'process', 'Buffer', 'setTimeout', 'setInterval', 'fetch'],

@@ -6,11 +6,11 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { openSystemProbes } from '../../services/features/dist/node.js';
-import { stepMs } from '../../services/features/dist/traffic/requests/counts.js';
-import { commonFormat } from '../../services/features/dist/traffic/requests/log-format.js';
-import { OwnCounters } from '../../services/features/dist/traffic/requests/own-counters.js';
-import { openSource } from '../../services/features/dist/traffic/requests/sources.js';
+import { openSystemProbes } from '../../services/monitor/dist/platform/probes/system-probes.js';
+import { stepMs } from '../../services/monitor/dist/traffic/requests/counts.js';
+import { commonFormat } from '../../services/monitor/dist/traffic/requests/log-format.js';
+import { OwnCounters } from '../../services/monitor/dist/traffic/requests/own-counters.js';
+import { openSource } from '../../services/monitor/dist/traffic/requests/sources.js';
 import { openOwnMachine } from './own-machine.mjs';
 
 const linesPerSecond = 5_000;

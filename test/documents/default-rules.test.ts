@@ -1,17 +1,17 @@
 /** A rule whose metric nothing measures never reports anything, and nobody notices. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { certificateMetric, gatewayCertificateMetric } from '../../services/features/src/core/rules/certificates.js';
-import { defaultRules, type Rules } from '../../services/features/src/core/rules/rules.js';
-import { FailedUnits } from '../../services/features/src/host/consumers/failed-units.js';
-import { KillLog } from '../../services/features/src/host/consumers/kill-log.js';
-import { expectationKinds } from '../../services/features/src/host/expectations/kinds.js';
-import type { Reading } from '../../services/features/src/core/feature.js';
-import { kubeletDiskReadings } from '../../services/features/src/kubernetes/machines/kubelet-disk.js';
-import { sharedNameReadings } from '../../services/features/src/members/presence/shared-name.js';
-import { thresholdsOf } from '../../services/features/src/members/links/node.js';
-import { readingOfSink } from '../../services/features/src/alerting/notifications/node.js';
-import { resourceKinds } from '../../services/features/src/host/forecasts/kinds.js';
-import { Machine, telemetryAt } from '../../services/features/src/host/metrics/machine.fixture.js';
+import { certificateMetric, gatewayCertificateMetric } from '../../services/monitor/src/core/rules/certificates.js';
+import { defaultRules, type Rules } from '../../services/monitor/src/core/rules/rules.js';
+import { FailedUnits } from '../../services/monitor/src/host/consumers/failed-units.js';
+import { KillLog } from '../../services/monitor/src/host/consumers/kill-log.js';
+import { expectationKinds } from '../../services/monitor/src/host/expectations/kinds.js';
+import type { Reading } from '../../services/monitor/src/core/feature.js';
+import { kubeletDiskReadings } from '../../services/monitor/src/kubernetes/machines/kubelet-disk.js';
+import { sharedNameReadings } from '../../services/monitor/src/members/presence/shared-name.js';
+import { thresholdsOf } from '../../services/monitor/src/members/links/node.js';
+import { readingOfSink } from '../../services/monitor/src/alerting/notifications/node.js';
+import { resourceKinds } from '../../services/monitor/src/host/forecasts/kinds.js';
+import { Machine, telemetryAt } from '../../services/monitor/src/host/metrics/machine.fixture.js';
 
 const rules = Object.entries(defaultRules as Rules);
 const linkRules = rules.filter(([, { metric }]) => metric.startsWith('starling.link.'));

@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import * as commands from '../../services/cli/src/commands/index.js';
-import { alertNameOf } from '../../services/features/src/core/alert-name.js';
-import { findingKinds } from '../../services/features/src/core/finding-kinds.js';
+import { alertNameOf } from '../../services/monitor/src/core/alert-name.js';
+import { findingKinds } from '../../services/monitor/src/core/finding-kinds.js';
 import { anchorsOf, documents, filesIn, root, skippedFolders, textOf } from './pages.js';
 import { alerts, gatewaySettings, metricNames, nodeSettings } from './tables.js';
 
@@ -58,7 +58,7 @@ describe('docs/develop/architecture.md', () => {
   });
 
   it('leads to every folder of the features', () => {
-    const features = 'services/features/src';
+    const features = 'services/monitor/src';
     const foldersIn = (path: string): string[] =>
       readdirSync(join(root, path)).filter((name) => isNonEmptyFolder(join(root, path, name)));
     const text = sections.find((section) => section.split('\n', 1)[0]?.includes(features)) ?? '';

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 
-const sources = join(import.meta.dirname, '..', '..', 'services', 'features', 'src');
+const sources = join(import.meta.dirname, '..', '..', 'services', 'monitor', 'src');
 
 /** The shared folders, lowest first. */
 const lowerFolders = ['platform', 'records', 'core'];

@@ -2,10 +2,10 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import * as receivers from '../../services/features/src/alerting/notifications/receivers/index.js';
+import * as receivers from '../../services/monitor/src/alerting/notifications/receivers/index.js';
 
 const services = join(import.meta.dirname, '..', '..', 'services');
-const features = join(services, 'features', 'src');
+const features = join(services, 'monitor', 'src');
 const commands = join(services, 'cli', 'src', 'commands');
 const receiverFolder = join(features, 'alerting', 'notifications', 'receivers');
 
@@ -34,7 +34,7 @@ it.each([
 it.each([
   ['charts/starling/values.schema.json', (type: string) => new RegExp(`[(|]${type}[|)].*https`)],
   ['docs/alert/receivers.md', (type: string) => new RegExp(`\`${type}:`)],
-  ['services/features/src/alerting/notifications/node.ts', (type: string) => new RegExp(`\`${type}:\`|a ${type}, or`)],
+  ['services/monitor/src/alerting/notifications/node.ts', (type: string) => new RegExp(`\`${type}:\`|a ${type}, or`)],
 ])('%s has the prefix of each receiver', (file, patternOf) => {
   // The scheme of a mail address takes the place of a prefix.
   const types = Object.values(receivers).flatMap(({ type }) => (type === 'mail' ? [] : type));

@@ -1,10 +1,10 @@
 /** Generates docs/reference/machine-metrics.md from the names in the collectors. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { collectors } from '../../services/features/src/host/metrics/telemetry.js';
+import { collectors } from '../../services/monitor/src/host/metrics/telemetry.js';
 import { code, page, table } from './markdown.js';
 
-const folder = join(import.meta.dirname, '..', '..', 'services', 'features', 'src', 'host', 'metrics');
+const folder = join(import.meta.dirname, '..', '..', 'services', 'monitor', 'src', 'host', 'metrics');
 
 export const meanings: Readonly<Record<string, string>> = {
   'system.cpu.utilization': 'Busy share of all CPUs since the last sample',

@@ -43,7 +43,7 @@ describe.each([
       'report.reason.endsWith(mark)',
     ],
     harmless: 'const line = `${finding.text}.`;',
-    decoders: ['services/contract/src/released-texts.ts', 'services/features/src/records/earlier-texts.ts'],
+    decoders: ['services/contract/src/released-texts.ts', 'services/monitor/src/records/earlier-texts.ts'],
   },
   {
     what: 'the packages of a change, or the name of the heartbeat',
@@ -57,7 +57,7 @@ describe.each([
     pattern: /(?:\/\^[(?:]*|(?:startsWith|includes)\(')(?:closed by the other side|refused here|certificate refused)/,
     examples: ['/^closed by the other side: revoked/', "reason.startsWith('refused here')"],
     harmless: 'return `closed by the other side: ${code}`;',
-    decoders: ['services/features/src/members/presence/refusals.ts'],
+    decoders: ['services/monitor/src/members/presence/refusals.ts'],
   },
 ])('the search for code that takes apart $what', ({ pattern, examples, harmless, decoders }) => {
   it('finds the usual ways, and accepts code that writes a text', () => {

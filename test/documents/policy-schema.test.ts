@@ -1,11 +1,11 @@
 /** The policy's schema and parts of the chart's schema are generated, and agree with the node's readers. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { policySchema, readPolicy } from '@starling/features/policy';
+import { policySchema, readPolicy } from '@starling/monitor/policy';
 import { format, resolveConfig } from 'prettier';
 import { expect, it } from 'vitest';
-import { policySections } from '../../services/features/src/core/policy/policy.js';
-import { addressListPattern } from '../../services/features/src/alerting/notifications/addresses.js';
+import { policySections } from '../../services/monitor/src/core/policy/policy.js';
+import { addressListPattern } from '../../services/monitor/src/alerting/notifications/addresses.js';
 import { contractError } from '../support/contract-check.js';
 
 it('docs/policy.schema.json is what the code generates', () => {

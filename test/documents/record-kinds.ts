@@ -1,5 +1,5 @@
 /** Generates docs/reference/record-kinds.md from the list of kinds. */
-import { recordKinds } from '@starling/features';
+import { recordKinds } from '@starling/monitor/record-kind-list';
 import { isVolatileKind } from '@starling/gossip/format';
 import { code, page, table } from './markdown.js';
 

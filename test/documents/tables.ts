@@ -10,19 +10,19 @@ import {
   createMetrics as createNodeMetrics,
   type MetricsSources as NodeSources,
 } from '../../services/node/src/metrics/metrics.js';
-import { defaultRules, type Rules } from '../../services/features/src/core/rules/rules.js';
+import { defaultRules, type Rules } from '../../services/monitor/src/core/rules/rules.js';
 import { networkExposition } from '../../services/node/src/metrics/network-exposition.js';
 import { settingDefinitions } from '../../services/node/src/settings.js';
 import {
   createGatewayMetrics,
   type GatewayMetricsSources as GatewaySources,
 } from '../../services/gateway/src/metrics.js';
-import { ignoredOptionMetric, jobMetrics } from '../../services/features/src/records/job-runs.js';
-import { addGapMetrics } from '../../services/features/src/alerting/gaps/node.js';
-import { addServiceMetrics } from '../../services/features/src/host/consumers/service-series.js';
-import { addCheckMetrics } from '../../services/features/src/traffic/checks/report.js';
-import { addRequestMetrics } from '../../services/features/src/traffic/requests/series.js';
-import { addNotificationMetrics } from '../../services/features/src/alerting/notifications/node.js';
+import { ignoredOptionMetric, jobMetrics } from '../../services/monitor/src/records/job-runs.js';
+import { addGapMetrics } from '../../services/monitor/src/alerting/gaps/node.js';
+import { addServiceMetrics } from '../../services/monitor/src/host/consumers/service-series.js';
+import { addCheckMetrics } from '../../services/monitor/src/traffic/checks/report.js';
+import { addRequestMetrics } from '../../services/monitor/src/traffic/requests/series.js';
+import { addNotificationMetrics } from '../../services/monitor/src/alerting/notifications/node.js';
 import { gatewaySettingDefinitions } from '../../services/gateway/src/settings.js';
 import { code, page, table } from './markdown.js';
 

@@ -5,13 +5,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeAffected, describeTitle, type Finding, headlineOf, titleOf } from '@starling/contract';
-import { findingKinds } from '@starling/features';
+import { findingKinds } from '@starling/monitor/core/finding-kinds';
 import { describe, expect, it } from 'vitest';
 import { formatStatusOfTeam } from '../../services/cli/src/commands/status.js';
-import type { MessageItem } from '../../services/features/src/alerting/notifications/message.js';
-import * as receivers from '../../services/features/src/alerting/notifications/receivers/index.js';
-import type { ReportEntry } from '../../services/features/src/past/reports/entries.js';
-import { answerOf } from '../../services/features/src/past/reports/report.js';
+import type { MessageItem } from '../../services/monitor/src/alerting/notifications/message.js';
+import * as receivers from '../../services/monitor/src/alerting/notifications/receivers/index.js';
+import type { ReportEntry } from '../../services/monitor/src/past/reports/entries.js';
+import { answerOf } from '../../services/monitor/src/past/reports/report.js';
 import { attentionOf } from '../../ui/src/domain/attention.js';
 import type { NetworkView } from '../../ui/src/domain/network-view.js';
 import { exampleFindings } from './examples/index.js';

@@ -1,5 +1,5 @@
 /** What a node cannot watch is listed, and what it has watched and no longer can is one warning. */
-import type { ProbeRequest, ServiceProbeResult } from '@starling/features/node';
+import type { ProbeRequest, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
 import { expect, it } from 'vitest';
 import { MadeUpCluster } from './rig/cluster.js';
 import { runCommand } from './rig/command-line.js';

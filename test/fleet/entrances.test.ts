@@ -1,6 +1,6 @@
 /** Harm to visitors is seen without a check, with all default times, and ordinary work on entrances stays silent. */
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { votesKind } from '../../services/features/src/traffic/checks/record.js';
+import { votesKind } from '../../services/monitor/src/traffic/checks/record.js';
 import { Driver } from '../../services/network/src/driver/driver.js';
 import { MadeUpCluster } from './rig/cluster.js';
 import { RecordedEngine } from './rig/docker.js';

@@ -1,7 +1,7 @@
 /** Services that run, but keep their clients waiting or answer with errors. The only configuration is one check. */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { describeIncidentTitle, incidentIdOfFinding } from '@starling/contract';
-import { plantedSecrets } from '../../services/features/src/traffic/examination/secrets.fixture.js';
+import { plantedSecrets } from '../../services/monitor/src/traffic/examination/secrets.fixture.js';
 import { runCommand } from './rig/command-line.js';
 import { Fleet } from './rig/fleet.js';
 import { application, nginx, postgresql, redis } from './rig/layouts.js';

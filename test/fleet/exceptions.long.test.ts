@@ -3,7 +3,7 @@
  * STARLING_TEST_WITHOUT switches an exception off.
  */
 import { expect, it } from 'vitest';
-import { incidentLabelOf } from '../../services/features/src/core/incidents/problem.js';
+import { incidentLabelOf } from '../../services/monitor/src/core/incidents/problem.js';
 import { MadeUpCluster } from './rig/cluster.js';
 import { Fleet } from './rig/fleet.js';
 import { hosts } from './rig/layouts.js';

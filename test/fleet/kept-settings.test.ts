@@ -1,8 +1,8 @@
 /** What the owner has set outlasts a new operator key, a partition, a wrong clock and a restored backup. */
 import { expect, it } from 'vitest';
-import { type ReplicatedEntry, signEntry } from '@starling/features';
-import { packSuccessor, policyEntryKey, policyKind } from '@starling/features/policy';
-import { encodeRevocations, revocationsKind } from '../../services/features/src/members/revocations/record.js';
+import { type ReplicatedEntry, signEntry } from '@starling/gossip/format';
+import { packSuccessor, policyEntryKey, policyKind } from '@starling/monitor/policy';
+import { encodeRevocations, revocationsKind } from '../../services/monitor/src/members/revocations/record.js';
 import { cluster } from '../protocol/simulator/src/toy-crypto.js';
 import { runCommand } from './rig/command-line.js';
 import { Fleet } from './rig/fleet.js';

@@ -1,5 +1,6 @@
 /** How the senders learn where the web UI is. */
-import { type EntrySigner, pageAddressCodec, pageEntryKey, pageKind, signEntry } from '@starling/features';
+import { type EntrySigner, signEntry } from '@starling/gossip/format';
+import { pageAddressCodec, pageEntryKey, pageKind } from '@starling/monitor/alerting/notifications/page-record';
 import { expect, it } from 'vitest';
 import { cluster } from '../protocol/simulator/src/toy-crypto.js';
 import { Fleet } from './rig/fleet.js';

@@ -1,5 +1,6 @@
 /** The life of a network: lost seeds, restored snapshots and wrong clocks. test/hosts/lives stages it with real nodes. */
-import { seedListCodec, seedsEntryKey, seedsKind, signEntry } from '@starling/features';
+import { seedListCodec, seedsEntryKey, seedsKind } from '@starling/monitor/core/seed-list';
+import { signEntry } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
 import { cluster } from '../protocol/simulator/src/toy-crypto.js';
 import { runCommand } from './rig/command-line.js';

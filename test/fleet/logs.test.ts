@@ -1,6 +1,6 @@
 /** Faults of WordPress behind a Unix socket, with the lines that the real programs have logged about them. */
 import { expect, it } from 'vitest';
-import { realLines } from '../../services/features/src/traffic/examination/real-lines.fixture.js';
+import { realLines } from '../../services/monitor/src/traffic/examination/real-lines.fixture.js';
 import { systemError } from './rig/file-tree.js';
 import { Fleet } from './rig/fleet.js';
 import { nginx } from './rig/layouts.js';

@@ -1,7 +1,7 @@
 /** A host watches a cluster from outside (docs/operate/outside.md). test/hosts/kubernetes/outside.test.ts has the real cluster. */
-import { signEntry } from '@starling/features';
-import type { ProbeRequest, ServiceProbeResult } from '@starling/features/node';
-import { packPolicy, policyEntryKey, policyKind } from '@starling/features/policy';
+import { signEntry } from '@starling/gossip/format';
+import type { ProbeRequest, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
+import { packPolicy, policyEntryKey, policyKind } from '@starling/monitor/policy';
 import { expect, it } from 'vitest';
 import { Fleet } from './rig/fleet.js';
 import { podsOf, publicHost, shopCluster } from './rig/places.js';

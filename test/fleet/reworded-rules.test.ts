@@ -1,7 +1,7 @@
 /** No logic reads a sentence, so a user can reword every rule. */
 import { groupByIncident } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { defaultRules } from '../../services/features/src/core/rules/rules.js';
+import { defaultRules } from '../../services/monitor/src/core/rules/rules.js';
 import { Fleet } from './rig/fleet.js';
 import { hosts } from './rig/layouts.js';
 

@@ -1,6 +1,7 @@
 /** Only a decision takes a machine off the roster, every node keeps that decision, and the end of an alert names it. */
 import { expect } from 'vitest';
-import { encodeRevocations, revocationsKind, signEntry } from '@starling/features';
+import { encodeRevocations, revocationsKind } from '@starling/monitor/members/revocations/record';
+import { signEntry } from '@starling/gossip/format';
 import { cluster } from '../protocol/simulator/src/toy-crypto.js';
 import type { Fleet } from './rig/fleet.js';
 import { hosts, nginx } from './rig/layouts.js';

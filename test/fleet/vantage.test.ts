@@ -1,5 +1,5 @@
 /** A host asks its sites as a visitor does, and its peers confirm that the ports can be reached from outside. */
-import type { ProbeRequest, ServiceProbeResult } from '@starling/features/node';
+import type { ProbeRequest, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
 import { expect, it } from 'vitest';
 import { Fleet } from './rig/fleet.js';
 import { nginx } from './rig/layouts.js';

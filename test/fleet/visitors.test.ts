@@ -1,5 +1,5 @@
 /** Harm is what a visitor would call harm, and what an owner removes or announces on purpose pages nobody. */
-import type { ProbeRequest, ServiceProbeResult } from '@starling/features/node';
+import type { ProbeRequest, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
 import { expect, it } from 'vitest';
 import { MadeUpCluster } from './rig/cluster.js';
 import { RecordedEngine } from './rig/docker.js';

@@ -11,7 +11,7 @@ import { tests } from './collector.mjs';
 import { instrument } from './conditions.mjs';
 
 const here = import.meta.dirname;
-const folder = normalizePath(join(here, '../../services/features/src/core/causes'));
+const folder = normalizePath(join(here, '../../services/monitor/src/core/causes'));
 const dist = join(here, 'dist');
 const maxStepsOfSmallTest = 50_000;
 const testFiles = readdirSync(folder).filter((name) => name.endsWith('.test.ts'));

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import type { NodesResponse } from '@starling/contract';
 import { freePorts } from '../../services/cli/src/cluster/free-ports.js';
 import { clusterPaths } from '../../services/cli/src/cluster/cluster-paths.js';
-import { defaultRules } from '../../services/features/src/core/rules/rules.js';
+import { defaultRules } from '../../services/monitor/src/core/rules/rules.js';
 import { runOnExit } from './run-on-exit.js';
 import { eventually } from './eventually.js';
 

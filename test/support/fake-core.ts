@@ -13,14 +13,8 @@ import {
   encodeTrust,
   kinds,
 } from '@starling/gossip';
-import {
-  type Condition,
-  conditionsKind,
-  encodeConditions,
-  encodeRecap,
-  recapKind,
-  type Recap,
-} from '@starling/features';
+import { type Condition, conditionsKind, encodeConditions } from '@starling/monitor/core/rules/record';
+import { encodeRecap, recapKind, type Recap } from '@starling/monitor/records/history/recap';
 
 export interface MergedRecords {
   readonly origin: NodeId;

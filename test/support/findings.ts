@@ -1,5 +1,8 @@
 import type { Finding } from '@starling/contract';
-import { kindOf, completeFinding, type FindingDraft, Graph, groupFindings } from '@starling/features';
+import { kindOf } from '@starling/monitor/core/finding-kinds';
+import { completeFinding, type FindingDraft } from '@starling/monitor/core/finder';
+import { Graph } from '@starling/monitor/core/causes/graph';
+import { groupFindings } from '@starling/monitor/core/causes/grouping';
 
 /** A finding about one node. Its cause is the start of its id, as for a condition. */
 export function findingOf(node: string, id: string, fields: Partial<FindingDraft> & { name?: string } = {}): Finding {

@@ -1,7 +1,7 @@
 /** A view of the network whose events, records and clock a test controls. */
-import { Findings } from '@starling/features/node';
+import { Findings } from '@starling/monitor/core/findings';
 import type { EngineEvent, NodeId } from '@starling/gossip';
-import { statusFinders } from '@starling/features';
+import { statusFinders } from '@starling/monitor/status-findings';
 import { FakeCore } from './fake-core.js';
 import { NetworkState, type NetworkStateOptions } from '../../services/node/src/view/network-state.js';
 

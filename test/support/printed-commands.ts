@@ -13,7 +13,7 @@ import {
   stepsFor,
   type Task,
 } from '@starling/contract';
-import { readPolicy, ruleSettingsOf } from '@starling/features/policy';
+import { readPolicy, ruleSettingsOf } from '@starling/monitor/policy';
 import { expect } from 'vitest';
 
 /** Returns the steps of a task, one in each line. `receiver` replaces the example of a receiver. */

@@ -1,7 +1,7 @@
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { addCheck } from '@starling/features/policy';
+import { addCheck } from '@starling/monitor/policy';
 import { readTextFile } from '@starling/runtime';
 import { expect, it, onTestFinished } from 'vitest';
 import { editTextFile } from './edited-file.js';

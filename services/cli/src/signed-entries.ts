@@ -1,7 +1,8 @@
 /** What `apply` and `revoke` share: both spread an entry that the operator key has signed. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ReplicatedEntry, type revocationsKind, signingInputOfEntry } from '@starling/features';
-import { isEntrySignature } from '@starling/features/node';
+import { type ReplicatedEntry, signingInputOfEntry } from '@starling/gossip/format';
+import type { revocationsKind } from '@starling/monitor/members/revocations/record';
+import { isEntrySignature } from '@starling/network/replicated';
 import type { NetworkSettings } from './hosts/invitation.js';
 
 type EntryKind = typeof revocationsKind;

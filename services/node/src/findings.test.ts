@@ -1,6 +1,7 @@
 import { headlineOf } from '@starling/contract';
-import { type Condition, conditionsKind, type Finder } from '@starling/features';
-import type { Findings } from '@starling/features/node';
+import { type Condition, conditionsKind } from '@starling/monitor/core/rules/record';
+import type { Finder } from '@starling/monitor/core/finder';
+import type { Findings } from '@starling/monitor/core/findings';
 import { beforeEach, expect, it } from 'vitest';
 import {
   createView,

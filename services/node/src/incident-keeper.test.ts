@@ -1,11 +1,11 @@
 import { apiRoutes, type EventsResponse, type IncidentsResponse } from '@starling/contract';
-import type { FindingDraft } from '@starling/features';
+import type { FindingDraft } from '@starling/monitor/core/finder';
 import { expect, it } from 'vitest';
 import { contractError } from '../../../test/support/contract-check.js';
 import { createView, findingsOfView, other } from '../../../test/support/network-view.js';
 import { historyHandlers, nodesAt } from './api/history-handlers.js';
 import { incidentHandlers } from './api/incident-handlers.js';
-import { VirtualTime } from '../../features/src/platform/virtual-time.fixture.js';
+import { VirtualTime } from '../../monitor/src/platform/virtual-time.fixture.js';
 import { IncidentKeeper } from './incident-keeper.js';
 
 /** The finding of the example in docs/develop/extending.md. Its feature knows nothing of incidents. */

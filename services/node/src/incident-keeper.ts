@@ -3,16 +3,12 @@
  * when nobody else does. Open and recently closed incidents are in a small file, so that a change does not rewrite the month.
  */
 import type { AsOf, TimelineEvent } from '@starling/contract';
-import {
-  kindOf,
-  eventsOfIncident,
-  formatIncidents,
-  incidentLimits,
-  isAboutPresence,
-  type LoggedIncident,
-  parseIncidents,
-} from '@starling/features';
-import type { Findings } from '@starling/features/node';
+import { kindOf } from '@starling/monitor/core/finding-kinds';
+import { eventsOfIncident, isAboutPresence } from '@starling/monitor/core/incidents/events';
+import { formatIncidents, parseIncidents } from '@starling/monitor/core/incidents/stored-incidents';
+import { incidentLimits } from '@starling/monitor/core/incidents/incident-log';
+import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
+import type { Findings } from '@starling/monitor/core/findings';
 import type { Now } from '@starling/gossip';
 import type { Scheduler, StoredFile, StoredFileOptions, Task } from '@starling/runtime';
 

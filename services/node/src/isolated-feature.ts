@@ -1,6 +1,7 @@
 /** Keeps an error in one feature from ending the node or hiding the findings of the others. */
-import type { FinderView, FindingDraft } from '@starling/features';
-import type { FeatureContext, Needs, RunningFeature, Started } from '@starling/features/node';
+import type { FinderView, FindingDraft } from '@starling/monitor/core/finder';
+import type { FeatureContext, RunningFeature, Started } from '@starling/monitor/core/feature';
+import type { Needs } from '@starling/monitor/core/needs';
 import type { NodeId, Now } from '@starling/gossip';
 import { type Log, openState, type State, TaskGroup } from '@starling/runtime';
 

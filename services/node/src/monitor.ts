@@ -1,6 +1,8 @@
 /** The mode of a full node. Only this file and settings.ts import the monitor, and the node loads both on demand. */
-import { Findings, openReceiverClient, openSystemProbes } from '@starling/features/node';
-import { nodeFeatures } from '@starling/features/node-features';
+import { Findings } from '@starling/monitor/core/findings';
+import { openReceiverClient } from '@starling/monitor/alerting/notifications/receiver-client';
+import { openSystemProbes } from '@starling/monitor/platform/probes/system-probes';
+import { nodeFeatures } from '@starling/monitor/node-features';
 import { IncidentKeeper } from './incident-keeper.js';
 import type { NodeMode } from './wiring/mode.js';
 

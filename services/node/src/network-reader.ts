@@ -14,7 +14,8 @@ import type {
   RecordResponse,
   TimelineEvent,
 } from '@starling/contract';
-import type { LoggedIncident, RecordKind } from '@starling/features';
+import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
+import type { RecordKind } from '@starling/monitor/records/record-kind';
 import type { NodeId } from '@starling/gossip';
 
 /** Equal steps; all times are Unix times. */

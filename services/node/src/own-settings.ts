@@ -2,13 +2,11 @@
  * The settings of the node itself, and the reading of all settings from the environment and from flags. All errors are
  * reported together. A value that no operator would change is a constant in a limits file instead.
  */
-import {
-  isLoopback,
-  readCollectorNames,
-  type SettingTable,
-  type UserMetricSources,
-  withoutQuery,
-} from '@starling/features/node';
+import { isLoopback } from '@starling/monitor/platform/machine/connections';
+import { readCollectorNames } from '@starling/monitor/host/metrics/telemetry';
+import type { SettingTable } from '@starling/monitor/core/feature';
+import type { UserMetricSources } from '@starling/monitor/host/metrics/user-metrics';
+import { withoutQuery } from '@starling/monitor/host/metrics/user-sources';
 import { modeLabel, type Result } from '@starling/gossip';
 import { networkSettingDefinitions, type NetworkSettings, readNetworkSettings, StartError } from '@starling/network';
 import { hostName, isLoopbackName } from '@starling/contract';

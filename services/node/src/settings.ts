@@ -1,6 +1,7 @@
 /** All settings of a node. This file loads the monitor, whose features declare their own settings. */
-import { probeSettings, settingsOfList } from '@starling/features/node';
-import { nodeFeatures } from '@starling/features/node-features';
+import { probeSettings } from '@starling/monitor/platform/probes/settings';
+import { settingsOfList } from '@starling/monitor/core/feature-list';
+import { nodeFeatures } from '@starling/monitor/node-features';
 import {
   asksForTelemetryOnly,
   type Environment,

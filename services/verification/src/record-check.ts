@@ -23,7 +23,8 @@ import {
   signingInputOfBundle,
   type SlowSample,
 } from '@starling/gossip/format';
-import { continueRecap, decodeRecap, incrementKind, recapKind, recapSteps } from '@starling/features';
+import { continueRecap, incrementKind } from '@starling/monitor/past/history/increment';
+import { decodeRecap, recapKind, recapSteps } from '@starling/monitor/records/history/recap';
 import type { MetricInfo, NodeStatus, NodeSummary, RecordResponse, TrustResponse } from '@starling/contract';
 import { webSha256, WebCertificate } from './certificate.js';
 import {

@@ -5,13 +5,13 @@
  * A source of records has `changedAt(nowMs)`, which returns the time of its last change, and `recordAt(changedAtMs)`.
  * `isRepublished` is true if a node repeats the record together with its credential (PROTOCOL 8.8).
  */
-import { Assigner } from '../../../services/features/dist/traffic/checks/assignment.js';
-import { makeChange } from '../../../services/features/dist/past/changes/record.js';
-import { clusterParts } from '../../../services/features/dist/kubernetes/cluster-health/record.js';
-import { policyVersionOf } from '../../../services/features/dist/core/policy/packing.js';
-import { readPolicy } from '../../../services/features/dist/core/policy/policy.js';
-import * as kinds from '../../../services/features/dist/record-kinds.js';
-import { tagOf } from '../../../services/features/dist/records/served-ports.js';
+import { Assigner } from '../../../services/monitor/dist/traffic/checks/assignment.js';
+import { makeChange } from '../../../services/monitor/dist/past/changes/record.js';
+import { clusterParts } from '../../../services/monitor/dist/kubernetes/cluster-health/record.js';
+import { policyVersionOf } from '../../../services/monitor/dist/core/policy/packing.js';
+import { readPolicy } from '../../../services/monitor/dist/core/policy/policy.js';
+import * as kinds from '../../../services/monitor/dist/record-kinds.js';
+import { tagOf } from '../../../services/monitor/dist/records/served-ports.js';
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;

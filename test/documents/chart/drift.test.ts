@@ -3,10 +3,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { linkReadings } from '../../../services/features/src/members/links/node.js';
-import { linksKind } from '../../../services/features/src/members/links/record.js';
+import { linkReadings } from '../../../services/monitor/src/members/links/node.js';
+import { linksKind } from '../../../services/monitor/src/members/links/record.js';
 import { familyName } from '../../../services/node/src/metrics/prometheus-names.js';
-import { Machine, telemetryAt } from '../../../services/features/src/host/metrics/machine.fixture.js';
+import { Machine, telemetryAt } from '../../../services/monitor/src/host/metrics/machine.fixture.js';
 import { metricNames, programMetrics } from '../tables.js';
 import { chart, root, run, template, helmSkipReason } from './helm.js';
 

@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { validPolicy } from '../../../services/features/src/core/policy/policy.fixture.js';
-import { readSinks } from '../../../services/features/src/alerting/notifications/addresses.js';
+import { validPolicy } from '../../../services/monitor/src/core/policy/policy.fixture.js';
+import { readSinks } from '../../../services/monitor/src/alerting/notifications/addresses.js';
 import { placeOf } from '../../../services/gateway/src/place.js';
 import { printed } from '../../support/printed-commands.js';
 import { environmentOf, helmSkipReason, objects, podSpecs, root, template, valueAt } from './helm.js';

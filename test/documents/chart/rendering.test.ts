@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { currentVersion } from '../../processes/compatibility/releases.js';
-import { readRules } from '../../../services/features/src/core/rules/rules-file.js';
+import { readRules } from '../../../services/monitor/src/core/rules/rules-file.js';
 import { readSettings } from '../../../services/node/src/settings.js';
 import { readGatewaySettings } from '../../../services/gateway/src/settings.js';
 import { gatewayLimits } from '../../../services/gateway/src/gateway-limits.js';

@@ -1,23 +1,23 @@
 /** The examples about a Kubernetes cluster and its workloads. */
 import type { Finding } from '@starling/contract';
-import { goodQuality, type Quality } from '../../../services/features/src/core/verdicts/quality.js';
+import { goodQuality, type Quality } from '../../../services/monitor/src/core/verdicts/quality.js';
 import {
   clusterDetailsKind,
   type Part,
-} from '../../../services/features/src/kubernetes/cluster-health/details-record.js';
-import { clusterHealthFindings } from '../../../services/features/src/kubernetes/cluster-health/findings.js';
-import { clusterHealthKind, clusterParts } from '../../../services/features/src/kubernetes/cluster-health/record.js';
-import { machineFindings } from '../../../services/features/src/kubernetes/machines/findings.js';
-import { containerFindings } from '../../../services/features/src/kubernetes/pods/findings.js';
-import { containerFaults, containersKind } from '../../../services/features/src/kubernetes/pods/record.js';
-import { workloadFindings } from '../../../services/features/src/kubernetes/workloads/findings.js';
-import { scaledToZero } from '../../../services/features/src/records/kubernetes/report-texts.js';
-import { type MachineState, machinesKind } from '../../../services/features/src/records/kubernetes/machines-record.js';
-import { podEdgesKind, type ServiceUse } from '../../../services/features/src/records/kubernetes/pod-edges.js';
+} from '../../../services/monitor/src/kubernetes/cluster-health/details-record.js';
+import { clusterHealthFindings } from '../../../services/monitor/src/kubernetes/cluster-health/findings.js';
+import { clusterHealthKind, clusterParts } from '../../../services/monitor/src/kubernetes/cluster-health/record.js';
+import { machineFindings } from '../../../services/monitor/src/kubernetes/machines/findings.js';
+import { containerFindings } from '../../../services/monitor/src/kubernetes/pods/findings.js';
+import { containerFaults, containersKind } from '../../../services/monitor/src/kubernetes/pods/record.js';
+import { workloadFindings } from '../../../services/monitor/src/kubernetes/workloads/findings.js';
+import { scaledToZero } from '../../../services/monitor/src/records/kubernetes/report-texts.js';
+import { type MachineState, machinesKind } from '../../../services/monitor/src/records/kubernetes/machines-record.js';
+import { podEdgesKind, type ServiceUse } from '../../../services/monitor/src/records/kubernetes/pod-edges.js';
 import {
   workloadsKind,
   type WorkloadState,
-} from '../../../services/features/src/records/kubernetes/workloads-record.js';
+} from '../../../services/monitor/src/records/kubernetes/workloads-record.js';
 import { allIds, machineId, type Names, nowMs, published, type Published, sinceMs } from './scene.js';
 import { findIn, slow, unreliable } from './services.js';
 

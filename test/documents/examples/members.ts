@@ -1,37 +1,37 @@
 /** The examples about machines, their links, and Starling itself. */
 import type { Finding, Silence } from '@starling/contract';
-import { senderFindings } from '../../../services/features/src/alerting/notifications/findings.js';
+import { senderFindings } from '../../../services/monitor/src/alerting/notifications/findings.js';
 import {
   MuteAnnouncements,
   SilenceAnnouncements,
-} from '../../../services/features/src/alerting/silences/announcements.js';
-import { sightFindings } from '../../../services/features/src/alerting/gaps/findings.js';
-import { blindSpotsKind } from '../../../services/features/src/core/blind-spots.js';
-import { type Finder, runFinders } from '../../../services/features/src/core/finder.js';
-import { DoubtWatcher, policyFindings } from '../../../services/features/src/core/policy/findings.js';
-import { lossFindings } from '../../../services/features/src/core/policy/losses.js';
-import { readPolicy } from '../../../services/features/src/core/policy/policy.js';
-import { policyStatusKind } from '../../../services/features/src/core/policy/record.js';
-import { rulesKind } from '../../../services/features/src/core/rules/rules-record.js';
-import { unmatchedRuleFindings } from '../../../services/features/src/core/rules/unmatched-rules.js';
-import { meshFindings } from '../../../services/features/src/members/links/findings.js';
-import { lostPlaceFindings } from '../../../services/features/src/members/presence/lost-places.js';
-import type { SettledVerdict } from '../../../services/features/src/members/links/verdicts.js';
-import { catchingUpFindings } from '../../../services/features/src/members/presence/catching-up.js';
-import { cutOffFindings, unexplained } from '../../../services/features/src/members/presence/cut-off.js';
-import { membershipFindings } from '../../../services/features/src/members/presence/findings.js';
-import { flappingFindings, outagesKind } from '../../../services/features/src/members/presence/flapping.js';
-import { joiningFindings } from '../../../services/features/src/members/presence/joining.js';
-import { overloadFindings } from '../../../services/features/src/members/presence/overload.js';
-import { stallsKind } from '../../../services/features/src/records/stalls.js';
-import { withFailedRenewals } from '../../../services/features/src/members/presence/failed-renewals.js';
-import { ownExpiryFindings } from '../../../services/features/src/members/presence/own-expiry.js';
-import { rejectionFindings } from '../../../services/features/src/members/presence/rejections.js';
-import { crashLoopFindings } from '../../../services/features/src/members/restarts/findings.js';
-import { revokedFinding } from '../../../services/features/src/members/revocations/node.js';
-import { lostSendersKind } from '../../../services/features/src/alerting/notifications/lost-senders-record.js';
-import { notificationsKind } from '../../../services/features/src/records/notification-records.js';
-import { restartsKind } from '../../../services/features/src/records/restarts-record.js';
+} from '../../../services/monitor/src/alerting/silences/announcements.js';
+import { sightFindings } from '../../../services/monitor/src/alerting/gaps/findings.js';
+import { blindSpotsKind } from '../../../services/monitor/src/core/blind-spots.js';
+import { type Finder, runFinders } from '../../../services/monitor/src/core/finder.js';
+import { DoubtWatcher, policyFindings } from '../../../services/monitor/src/core/policy/findings.js';
+import { lossFindings } from '../../../services/monitor/src/core/policy/losses.js';
+import { readPolicy } from '../../../services/monitor/src/core/policy/policy.js';
+import { policyStatusKind } from '../../../services/monitor/src/core/policy/record.js';
+import { rulesKind } from '../../../services/monitor/src/core/rules/rules-record.js';
+import { unmatchedRuleFindings } from '../../../services/monitor/src/core/rules/unmatched-rules.js';
+import { meshFindings } from '../../../services/monitor/src/members/links/findings.js';
+import { lostPlaceFindings } from '../../../services/monitor/src/members/presence/lost-places.js';
+import type { SettledVerdict } from '../../../services/monitor/src/members/links/verdicts.js';
+import { catchingUpFindings } from '../../../services/monitor/src/members/presence/catching-up.js';
+import { cutOffFindings, unexplained } from '../../../services/monitor/src/members/presence/cut-off.js';
+import { membershipFindings } from '../../../services/monitor/src/members/presence/findings.js';
+import { flappingFindings, outagesKind } from '../../../services/monitor/src/members/presence/flapping.js';
+import { joiningFindings } from '../../../services/monitor/src/members/presence/joining.js';
+import { overloadFindings } from '../../../services/monitor/src/members/presence/overload.js';
+import { stallsKind } from '../../../services/monitor/src/records/stalls.js';
+import { withFailedRenewals } from '../../../services/monitor/src/members/presence/failed-renewals.js';
+import { ownExpiryFindings } from '../../../services/monitor/src/members/presence/own-expiry.js';
+import { rejectionFindings } from '../../../services/monitor/src/members/presence/rejections.js';
+import { crashLoopFindings } from '../../../services/monitor/src/members/restarts/findings.js';
+import { revokedFinding } from '../../../services/monitor/src/members/revocations/node.js';
+import { lostSendersKind } from '../../../services/monitor/src/alerting/notifications/lost-senders-record.js';
+import { notificationsKind } from '../../../services/monitor/src/records/notification-records.js';
+import { restartsKind } from '../../../services/monitor/src/records/restarts-record.js';
 import { startIsolated } from '../../../services/node/src/isolated-feature.js';
 import {
   clientId,
@@ -46,7 +46,7 @@ import {
   sinceMs,
   viewOf,
 } from './scene.js';
-import { MemoryDirectory, VirtualTime } from '../../../services/features/src/platform/virtual-time.fixture.js';
+import { MemoryDirectory, VirtualTime } from '../../../services/monitor/src/platform/virtual-time.fixture.js';
 
 const lost = { state: 'failed', missingSince: since, ageSeconds: 600 } as const;
 const lostPorts = { what: 'ports', reason: '/proc/net/tcp: EACCES', reasonName: 'unreadable', sinceMs, isLost: true };

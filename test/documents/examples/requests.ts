@@ -5,9 +5,9 @@ import {
   requestCountsKind,
   type RiseSign,
   type Sign,
-} from '../../../services/features/src/records/request-counts.js';
-import { requestFindings } from '../../../services/features/src/traffic/requests/findings.js';
-import { withoutQuietReason } from '../../../services/features/src/core/quiet.js';
+} from '../../../services/monitor/src/records/request-counts.js';
+import { requestFindings } from '../../../services/monitor/src/traffic/requests/findings.js';
+import { withoutQuietReason } from '../../../services/monitor/src/core/quiet.js';
 import { type Names, nowMs, published, sinceMs } from './scene.js';
 import { findIn } from './services.js';
 

@@ -1,16 +1,16 @@
 /** The examples of the default rules. The real monitor judges made-up readings, and the real finder words the result. */
 import type { Finding } from '@starling/contract';
-import { runFinders } from '../../../services/features/src/core/finder.js';
-import { findingKinds } from '../../../services/features/src/core/finding-kinds.js';
-import { ConditionMonitor } from '../../../services/features/src/core/rules/condition-monitor.js';
-import { conditionFactsKind, factsOf } from '../../../services/features/src/core/rules/facts.js';
-import { conditionFindings } from '../../../services/features/src/core/rules/findings.js';
-import type { Rule } from '../../../services/features/src/core/rules/rule.js';
-import { endingsKind } from '../../../services/features/src/host/expectations/endings.js';
-import { portUnitsKind } from '../../../services/features/src/host/expectations/evidence.js';
-import { withServiceFacts } from '../../../services/features/src/host/expectations/service-facts.js';
-import { describeResult } from '../../../services/features/src/platform/machine/unit-results.js';
-import { portFaults } from '../../../services/features/src/records/served-ports.js';
+import { runFinders } from '../../../services/monitor/src/core/finder.js';
+import { findingKinds } from '../../../services/monitor/src/core/finding-kinds.js';
+import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condition-monitor.js';
+import { conditionFactsKind, factsOf } from '../../../services/monitor/src/core/rules/facts.js';
+import { conditionFindings } from '../../../services/monitor/src/core/rules/findings.js';
+import type { Rule } from '../../../services/monitor/src/core/rules/rule.js';
+import { endingsKind } from '../../../services/monitor/src/host/expectations/endings.js';
+import { portUnitsKind } from '../../../services/monitor/src/host/expectations/evidence.js';
+import { withServiceFacts } from '../../../services/monitor/src/host/expectations/service-facts.js';
+import { describeResult } from '../../../services/monitor/src/platform/machine/unit-results.js';
+import { portFaults } from '../../../services/monitor/src/records/served-ports.js';
 import { type Names, published, type Published, type Scene, since, sinceMs, viewOf } from './scene.js';
 
 /** What a collector reads. The default is 1 for a rule with the threshold 0, and 97.1 % for other rules. */

@@ -1,40 +1,40 @@
 /** The examples about checks, containers, and the services of hosts. */
 import type { Finding } from '@starling/contract';
-import { subjectId } from '../../../services/features/src/core/causes/subject.js';
-import { withCommonFaults } from '../../../services/features/src/core/causes/everywhere.js';
-import { Graph } from '../../../services/features/src/core/causes/graph.js';
-import { type Finder, runFinders } from '../../../services/features/src/core/finder.js';
-import { readPolicy } from '../../../services/features/src/core/policy/policy.js';
-import { goodQuality, type Quality } from '../../../services/features/src/core/verdicts/quality.js';
-import { containerFindings } from '../../../services/features/src/host/docker/faults.js';
+import { subjectId } from '../../../services/monitor/src/core/causes/subject.js';
+import { withCommonFaults } from '../../../services/monitor/src/core/causes/everywhere.js';
+import { Graph } from '../../../services/monitor/src/core/causes/graph.js';
+import { type Finder, runFinders } from '../../../services/monitor/src/core/finder.js';
+import { readPolicy } from '../../../services/monitor/src/core/policy/policy.js';
+import { goodQuality, type Quality } from '../../../services/monitor/src/core/verdicts/quality.js';
+import { containerFindings } from '../../../services/monitor/src/host/docker/faults.js';
 import {
   resolverFindings,
   resolverHealthKind,
-} from '../../../services/features/src/host/expectations/resolver-health.js';
-import { containerStatesKind } from '../../../services/features/src/records/container-states.js';
-import { reachedPortsKind } from '../../../services/features/src/records/entrances/reached-ports.js';
-import { entrancesKind } from '../../../services/features/src/records/entrances/record.js';
-import { localServicesKind } from '../../../services/features/src/records/local-services.js';
-import { servedPortsKind, tagOf } from '../../../services/features/src/records/served-ports.js';
+} from '../../../services/monitor/src/host/expectations/resolver-health.js';
+import { containerStatesKind } from '../../../services/monitor/src/records/container-states.js';
+import { reachedPortsKind } from '../../../services/monitor/src/records/entrances/reached-ports.js';
+import { entrancesKind } from '../../../services/monitor/src/records/entrances/record.js';
+import { localServicesKind } from '../../../services/monitor/src/records/local-services.js';
+import { servedPortsKind, tagOf } from '../../../services/monitor/src/records/served-ports.js';
 import {
   healthyReport,
   type ServiceReport,
   serviceReportsKind,
-} from '../../../services/features/src/records/service-reports.js';
-import { dependenciesKind } from '../../../services/features/src/records/used-ports.js';
-import { checkFindings } from '../../../services/features/src/traffic/checks/findings.js';
-import { checkQualityKind, type Vote, votesKind } from '../../../services/features/src/traffic/checks/record.js';
-import { VerdictMemory } from '../../../services/features/src/traffic/checks/verdict-memory.js';
-import { verdictsOf } from '../../../services/features/src/traffic/checks/verdicts.js';
-import { dependencyFindings } from '../../../services/features/src/traffic/dependencies/findings.js';
-import { endedLocalServices } from '../../../services/features/src/traffic/dependencies/local-needs.js';
-import { asChangedAnswer } from '../../../services/features/src/traffic/entrances/changed-answers.js';
-import { checkOfEntrance } from '../../../services/features/src/traffic/entrances/entrance-checks.js';
+} from '../../../services/monitor/src/records/service-reports.js';
+import { dependenciesKind } from '../../../services/monitor/src/records/used-ports.js';
+import { checkFindings } from '../../../services/monitor/src/traffic/checks/findings.js';
+import { checkQualityKind, type Vote, votesKind } from '../../../services/monitor/src/traffic/checks/record.js';
+import { VerdictMemory } from '../../../services/monitor/src/traffic/checks/verdict-memory.js';
+import { verdictsOf } from '../../../services/monitor/src/traffic/checks/verdicts.js';
+import { dependencyFindings } from '../../../services/monitor/src/traffic/dependencies/findings.js';
+import { endedLocalServices } from '../../../services/monitor/src/traffic/dependencies/local-needs.js';
+import { asChangedAnswer } from '../../../services/monitor/src/traffic/entrances/changed-answers.js';
+import { checkOfEntrance } from '../../../services/monitor/src/traffic/entrances/entrance-checks.js';
 import {
   blockedSiteFindings,
   brokenFromStartFindings,
-} from '../../../services/features/src/traffic/entrances/host-findings.js';
-import { withCulprits } from '../../../services/features/src/traffic/examination/findings.js';
+} from '../../../services/monitor/src/traffic/entrances/host-findings.js';
+import { withCulprits } from '../../../services/monitor/src/traffic/examination/findings.js';
 import {
   allIds,
   clientId,

@@ -1,5 +1,7 @@
 /** Connects the node of a machine to a made-up cluster: its API server, its DNS, its Services and its kube-proxy. */
-import type { ApiServerProbe, Cluster, ClusterSnapshot, Probes } from '@starling/features/node';
+import type { ApiServerProbe } from '@starling/monitor/platform/kubernetes/api-server';
+import type { Cluster, ClusterSnapshot } from '@starling/monitor/platform/kubernetes/cluster';
+import type { Probes } from '@starling/monitor/platform/probes/probes';
 import { machineOf } from '../../../services/node/src/kubernetes/cluster.js';
 import { readMachineLabels } from '../../../services/node/src/kubernetes/machine-labels.js';
 import type { NodeBase } from '../../../services/node/src/wiring/base.js';

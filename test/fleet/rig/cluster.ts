@@ -8,10 +8,8 @@ import type {
   ClusterWorkload,
   Declaration,
   DeclaredObject,
-  Labels,
-  PodState,
-  WorkloadPod,
-} from '@starling/features/node';
+} from '@starling/monitor/platform/kubernetes/cluster';
+import type { Labels, PodState, WorkloadPod } from '@starling/monitor/platform/kubernetes/pods';
 import { declarationOfWorkload, declaredService } from '../../../services/node/src/kubernetes/declarations.js';
 import { warningOf } from '../../../services/node/src/kubernetes/workloads.js';
 import { recorded } from '../../support/recorded-cluster.js';

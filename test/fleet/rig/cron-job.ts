@@ -1,5 +1,5 @@
 /** A CronJob of a made-up cluster. Its runs may overlap, as by default. */
-import type { ClusterCronJob } from '@starling/features/node';
+import type { ClusterCronJob } from '@starling/monitor/platform/kubernetes/cluster';
 import { type Duration, toMs } from './time.js';
 
 export class MadeUpCronJob {

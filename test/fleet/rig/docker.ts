@@ -3,11 +3,11 @@
  * a proxy with the published port 8080, an application and a database.
  */
 import { readFileSync } from 'node:fs';
-import type { PageRequest } from '@starling/features/node';
+import type { PageRequest } from '@starling/monitor/platform/probes/probes';
 import {
   MadeUpNamespace,
   type Outcome,
-} from '../../../services/features/src/traffic/dependencies/namespaces.fixture.js';
+} from '../../../services/monitor/src/traffic/dependencies/namespaces.fixture.js';
 import type { Machine } from './machine.js';
 import type { Service } from './service.js';
 import type { VirtualProcess } from './time.js';

@@ -9,9 +9,9 @@
  * An act changes a machine, a service or the network at once. Time passes only in `run`, `until`, `api` and `apply`.
  */
 import type { Finding, PolicyResponse, RouteHandlers, Person } from '@starling/contract';
-import { type ReplicatedEntry, signEntry } from '@starling/features';
-import type { ProbeRequest } from '@starling/features/node';
-import { packPolicy, policyEntryKey, policyKind, readPolicy } from '@starling/features/policy';
+import { type ReplicatedEntry, signEntry } from '@starling/gossip/format';
+import type { ProbeRequest } from '@starling/monitor/platform/probes/probes';
+import { packPolicy, policyEntryKey, policyKind, readPolicy } from '@starling/monitor/policy';
 import { type Random, seededRandom } from '@starling/gossip';
 import type { NodeBase } from '../../../services/node/src/wiring/base.js';
 import { cluster } from '../../protocol/simulator/src/toy-crypto.js';

@@ -1,15 +1,10 @@
 /** A made-up ingress controller that answers as Traefik does, with the Ingresses that it serves. */
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import type {
-  ClusterNetworkPolicy,
-  ClusterRoute,
-  DeclaredObject,
-  ProbeRequest,
-  RoutedService,
-  RouteSnapshot,
-  ServiceProbeResult,
-} from '@starling/features/node';
+import type { ClusterNetworkPolicy } from '@starling/monitor/platform/kubernetes/network-policies';
+import type { ClusterRoute, RoutedService, RouteSnapshot } from '@starling/monitor/platform/kubernetes/routes';
+import type { DeclaredObject } from '@starling/monitor/platform/kubernetes/cluster';
+import type { ProbeRequest, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
 import { networkPolicyOf } from '../../../services/node/src/kubernetes/network-policies.js';
 import { counterNamesOfIngress } from '../../../services/node/src/kubernetes/counter-names.js';
 import { declaredIngress } from '../../../services/node/src/kubernetes/declarations.js';

@@ -1,5 +1,5 @@
 /** The network between the made-up machines: who reaches whom, with which loss and delay, and which names exist. */
-import type { ProbeRequest, ServiceProbeResult } from '@starling/features/node';
+import type { ProbeRequest, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
 import type { Random } from '@starling/gossip';
 import type { Machine, MachineSpec } from './machine.js';
 

@@ -2,7 +2,7 @@
 import {
   MadeUpNamespace,
   type Outcome,
-} from '../../../services/features/src/traffic/dependencies/namespaces.fixture.js';
+} from '../../../services/monitor/src/traffic/dependencies/namespaces.fixture.js';
 import type { MadeUpCluster, Pod, Workload } from './cluster.js';
 import { epochMs } from './time.js';
 

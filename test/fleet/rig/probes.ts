@@ -1,6 +1,6 @@
 /** Answers the probes of checks and the queries to DNS from the state of the made-up services and network. */
 import { isIP } from 'node:net';
-import type { ProbeRequest, Probes, ServiceProbeResult } from '@starling/features/node';
+import type { ProbeRequest, Probes, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
 import type { Machine } from './machine.js';
 import { readPageOn } from './router.js';
 import type { Service } from './service.js';

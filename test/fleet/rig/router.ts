@@ -1,5 +1,5 @@
 /** Made-up routers that count the requests of made-up visitors: nginx in its access log, and Traefik in its metrics. */
-import type { PageRequest } from '@starling/features/node';
+import type { PageRequest } from '@starling/monitor/platform/probes/probes';
 import type { Fleet } from './fleet.js';
 import type { Machine } from './machine.js';
 import { outcomeOf } from './visitors.js';

@@ -1,6 +1,6 @@
 /** Compares what the webhook and the pager believe to be open with the status of a node, every few seconds of a run. */
 import { type Finding, groupByIncident, raisesAlert } from '@starling/contract';
-import { keyOf } from '../../../services/features/src/alerting/notifications/told-counts.js';
+import { keyOf } from '../../../services/monitor/src/alerting/notifications/told-counts.js';
 import type { Fleet } from '../rig/fleet.js';
 import type { Delivery, WebhookBody } from '../rig/receivers.js';
 import { Waits } from './waits.js';

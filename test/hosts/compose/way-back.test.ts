@@ -1,8 +1,8 @@
 /** Runs the proposed commands with real Compose. The test follows the engine and probes the site in place of a node. */
 import { expect, it } from 'vitest';
-import { ContainerChanges } from '../../../services/features/src/past/changes/container-changes.js';
-import { MachineJournal } from '../../../services/features/src/past/changes/journal.js';
-import { enginePaths, parseContainers } from '../../../services/features/src/platform/machine/engine-api.js';
+import { ContainerChanges } from '../../../services/monitor/src/past/changes/container-changes.js';
+import { MachineJournal } from '../../../services/monitor/src/past/changes/journal.js';
+import { enginePaths, parseContainers } from '../../../services/monitor/src/platform/machine/engine-api.js';
 import { eventually } from '../../support/eventually.js';
 import { changesOfJournal, ProbeLog, waysBackOf } from '../../support/ways-back.js';
 import { Site } from '../stack/site.js';

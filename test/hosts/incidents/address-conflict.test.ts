@@ -1,5 +1,5 @@
 import { expect, onTestFinished } from 'vitest';
-import { flappingLimits } from '../../../services/features/src/members/presence/flapping.js';
+import { flappingLimits } from '../../../services/monitor/src/members/presence/flapping.js';
 import { eventually } from '../../support/eventually.js';
 import { TestHosts, incident } from './fleet/fleet.js';
 import { Namespace } from './fleet/namespace.js';

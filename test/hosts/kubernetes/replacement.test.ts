@@ -15,7 +15,7 @@ import type {
   SilencesResponse,
 } from '@starling/contract';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { RequestCounts } from '../../../services/features/src/records/request-counts.js';
+import type { RequestCounts } from '../../../services/monitor/src/records/request-counts.js';
 import { lastRelease, unpack } from '../../processes/compatibility/releases.js';
 import { chart, helm, kubectl, nodePods, run } from './support/kubectl.js';
 import { machine } from './support/machines.js';

@@ -7,10 +7,11 @@ import { once } from 'node:events';
 import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { LogJudge } from '../../../services/features/dist/traffic/examination/log-judge.js';
-import { readConnections } from '../../../services/features/dist/traffic/examination/sockets.js';
-import { WaitJudge } from '../../../services/features/dist/traffic/examination/waits.js';
-import { openMachine, openSystemHost } from '../../../services/features/dist/platform/machine/index.js';
+import { LogJudge } from '../../../services/monitor/dist/traffic/examination/log-judge.js';
+import { readConnections } from '../../../services/monitor/dist/traffic/examination/sockets.js';
+import { WaitJudge } from '../../../services/monitor/dist/traffic/examination/waits.js';
+import { openMachine } from '../../../services/monitor/dist/platform/machine/machine.js';
+import { openSystemHost } from '../../../services/monitor/dist/platform/machine/system-host.js';
 
 const samples = 30;
 const intervalMs = 10_000;

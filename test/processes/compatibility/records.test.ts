@@ -1,7 +1,8 @@
 /** Today's code reads the records of the releases, and the last release reads today's records. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type RecordKind, recordKinds } from '@starling/features';
+import type { RecordKind } from '@starling/monitor/records/record-kind';
+import { recordKinds } from '@starling/monitor/record-kind-list';
 import { describe, expect, it } from 'vitest';
 import { plain } from '../../protocol/vectors/keys.js';
 import { importReleased } from './released-build.js';

@@ -6,10 +6,10 @@
 import type { Finding } from '@starling/contract';
 import type { Invitation, NetworkSettings } from '../../../services/cli/src/hosts/invitation.js';
 import type { IssuedInvitation } from '../../../services/cli/src/hosts/operator-folder.js';
-import type { SavedConditions } from '../../../services/features/src/core/rules/condition-monitor.js';
-import type { StoredState } from '../../../services/features/src/alerting/notifications/stored-state.js';
-import type { RunLog } from '../../../services/features/src/members/restarts/run-log.js';
-import type { Revocation } from '../../../services/features/src/members/revocations/record.js';
+import type { SavedConditions } from '../../../services/monitor/src/core/rules/condition-monitor.js';
+import type { StoredState } from '../../../services/monitor/src/alerting/notifications/stored-state.js';
+import type { RunLog } from '../../../services/monitor/src/members/restarts/run-log.js';
+import type { Revocation } from '../../../services/monitor/src/members/revocations/record.js';
 import type { SavedCertificate } from '../../../services/node/src/certificates/saved-certificate.js';
 import type { SavedMemory } from '../../../services/network/src/members/network-memory.js';
 

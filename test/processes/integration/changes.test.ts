@@ -3,7 +3,7 @@ import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ChangesResponse, HistoryResponse } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
-import { ChangingMachine } from '../../../services/features/src/past/changes/machine.fixture.js';
+import { ChangingMachine } from '../../../services/monitor/src/past/changes/machine.fixture.js';
 import { noRules } from '../../support/cluster-process.js';
 import { storeYear } from '../../support/stored-past.js';
 import { type NodeProcess, ProcessNetwork } from './node-process.js';

@@ -6,7 +6,7 @@ import { get } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as readAll } from 'node:stream/consumers';
-import { type Policy, readPolicy } from '@starling/features/policy';
+import { type Policy, readPolicy } from '@starling/monitor/policy';
 import { expect, it, onTestFinished } from 'vitest';
 import { ApiClient } from '../../../services/cli/src/api-client.js';
 import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';

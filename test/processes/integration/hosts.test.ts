@@ -5,7 +5,8 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { NodesResponse, RevocationsResponse, SelfResponse } from '@starling/contract';
-import { encodeRevocations, revocationsKind, signEntry } from '@starling/features';
+import { encodeRevocations, revocationsKind } from '@starling/monitor/members/revocations/record';
+import { signEntry } from '@starling/gossip/format';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
 import { HostFolder } from '../../../services/cli/src/hosts/host-folder.js';

@@ -11,13 +11,13 @@ import {
   type PolicyResponse,
   type RulesResponse,
 } from '@starling/contract';
-import { signEntry } from '@starling/features';
-import { maxPackedPolicyBytes, packPolicy, policyEntryKey, policyKind } from '@starling/features/policy';
+import { signEntry } from '@starling/gossip/format';
+import { maxPackedPolicyBytes, packPolicy, policyEntryKey, policyKind } from '@starling/monitor/policy';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
 import { main } from '../../../services/cli/src/main.js';
 import { saveGateway } from '../../../services/cli/src/saved-gateway.js';
-import { createSigner } from '../../../services/features/src/core/replicated/replicated.fixture.js';
+import { createSigner } from '../../../services/monitor/src/core/replicated/replicated.fixture.js';
 import { argumentsOf, expectAdditionsIn, printedEdits } from '../../support/printed-commands.js';
 import { cluster, type NodeProcess, ProcessNetwork } from './node-process.js';
 import { findingsOf, get, poll } from './notifying-hosts.js';

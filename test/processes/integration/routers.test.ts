@@ -4,19 +4,21 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, get } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openMachine, openSystemHost, openSystemProbes } from '@starling/features/node';
+import { openMachine } from '@starling/monitor/platform/machine/machine';
+import { openSystemHost } from '@starling/monitor/platform/machine/system-host';
+import { openSystemProbes } from '@starling/monitor/platform/probes/system-probes';
 import { TimerScheduler } from '@starling/runtime';
 import { expect, it, onTestFinished } from 'vitest';
 import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
-import { ConfigurationFiles } from '../../../services/features/src/traffic/entrances/servers/configuration.js';
-import { addCounts, noCounts } from '../../../services/features/src/traffic/requests/counts.js';
+import { ConfigurationFiles } from '../../../services/monitor/src/traffic/entrances/servers/configuration.js';
+import { addCounts, noCounts } from '../../../services/monitor/src/traffic/requests/counts.js';
 import {
   planOfCaddy,
   planOfHaproxy,
   planOfTraefik,
-} from '../../../services/features/src/traffic/requests/router-metrics.js';
-import { planOfApache, planOfNginx } from '../../../services/features/src/traffic/requests/server-logs.js';
-import { openSource, type SourcePlan } from '../../../services/features/src/traffic/requests/sources.js';
+} from '../../../services/monitor/src/traffic/requests/router-metrics.js';
+import { planOfApache, planOfNginx } from '../../../services/monitor/src/traffic/requests/server-logs.js';
+import { openSource, type SourcePlan } from '../../../services/monitor/src/traffic/requests/sources.js';
 import { startSystemTimer, systemClock as clock } from '../../../services/network/src/clock.js';
 import { isInstalled } from '../../support/installed.mjs';
 

@@ -4,10 +4,10 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { availableParallelism, tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { ConditionMonitor } from '../../../services/features/src/core/rules/condition-monitor.js';
-import { defaultRules, type Rules } from '../../../services/features/src/core/rules/rules.js';
-import { ConsumerMonitor } from '../../../services/features/src/host/consumers/monitor.js';
-import { Machine, readerAt, telemetryAt } from '../../../services/features/src/host/metrics/machine.fixture.js';
+import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condition-monitor.js';
+import { defaultRules, type Rules } from '../../../services/monitor/src/core/rules/rules.js';
+import { ConsumerMonitor } from '../../../services/monitor/src/host/consumers/monitor.js';
+import { Machine, readerAt, telemetryAt } from '../../../services/monitor/src/host/metrics/machine.fixture.js';
 import { eventually } from '../../support/eventually.js';
 
 const rules: Rules = Object.fromEntries(

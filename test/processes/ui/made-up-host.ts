@@ -1,10 +1,10 @@
 /** One made-up host on which Docker Compose runs a web shop and a few other applications. */
 import type { HostServicesResponse } from '@starling/contract';
-import { portUnitsKind, suspicionsKind } from '../../../services/features/src/host/expectations/evidence.js';
-import { servedPortsKind, tagOf } from '../../../services/features/src/records/served-ports.js';
-import { dependenciesKind } from '../../../services/features/src/records/used-ports.js';
-import type { Assignment } from '../../../services/features/src/traffic/checks/assignment.js';
-import { votesKind } from '../../../services/features/src/traffic/checks/record.js';
+import { portUnitsKind, suspicionsKind } from '../../../services/monitor/src/host/expectations/evidence.js';
+import { servedPortsKind, tagOf } from '../../../services/monitor/src/records/served-ports.js';
+import { dependenciesKind } from '../../../services/monitor/src/records/used-ports.js';
+import type { Assignment } from '../../../services/monitor/src/traffic/checks/assignment.js';
+import { votesKind } from '../../../services/monitor/src/traffic/checks/record.js';
 import type { MadeUpNode } from './made-up-node.js';
 import { checksOf, type MadeUpSystem, voteOf, workingUse } from './made-up-shop.js';
 

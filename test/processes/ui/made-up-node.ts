@@ -16,26 +16,20 @@ import {
   signingInputOfBundle,
   toMultiple,
 } from '@starling/gossip';
-import {
-  type Condition,
-  conditionsKind,
-  encodeConditions,
-  encodeRecap,
-  recapKind,
-  recapSteps,
-  type RecordKind,
-} from '@starling/features';
+import { type Condition, conditionsKind, encodeConditions } from '@starling/monitor/core/rules/record';
+import { encodeRecap, recapKind, recapSteps } from '@starling/monitor/records/history/recap';
+import type { RecordKind } from '@starling/monitor/records/record-kind';
 import { mainMetrics } from '@starling/contract';
 import type { TlsCertificates } from '@starling/runtime/certificates';
 import { clusterTagOf, makeCredential } from '../../../services/network/src/certificates/credential.js';
-import { ConditionMonitor } from '../../../services/features/src/core/rules/condition-monitor.js';
-import { defaultRules } from '../../../services/features/src/core/rules/rules.js';
-import { TimeLeft } from '../../../services/features/src/host/forecasts/time-left.js';
+import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condition-monitor.js';
+import { defaultRules } from '../../../services/monitor/src/core/rules/rules.js';
+import { TimeLeft } from '../../../services/monitor/src/host/forecasts/time-left.js';
 import type { NodeProof } from '../../../services/node/src/network-reader.js';
-import { gauge, rounding } from '../../../services/features/src/host/metrics/reading.js';
+import { gauge, rounding } from '../../../services/monitor/src/host/metrics/reading.js';
 import { keyOfSeed } from '../../support/seeded-key.js';
 import { fastMetrics, Machine } from './made-up-machine.js';
-import type { Reading } from '../../../services/features/src/core/feature.js';
+import type { Reading } from '../../../services/monitor/src/core/feature.js';
 
 /** Neighbours in this list are in different regions. */
 export const zones = ['eu-west-1a', 'us-east-2a', 'eu-west-1b', 'us-east-2b'] as const;

@@ -9,21 +9,23 @@ import {
   incidentIdOf,
   type WorkloadsResponse,
 } from '@starling/contract';
-import { completeFinding, type LoggedIncident, notificationsKind } from '@starling/features';
-import { toListedChange } from '../../../services/features/src/past/changes/change-types.js';
-import { type JournalEntry, journalKind, makeChange } from '../../../services/features/src/past/changes/record.js';
-import type { Assignment } from '../../../services/features/src/traffic/checks/assignment.js';
-import { stripSlots } from '../../../services/features/src/platform/probes/strip.js';
-import { type CheckTarget, parseTarget } from '../../../services/features/src/platform/probes/target.js';
-import type { ServiceCheck } from '../../../services/features/src/core/policy/check-definition.js';
-import { type Vote, votesKind } from '../../../services/features/src/traffic/checks/record.js';
-import { clusterHealthKind, clusterParts } from '../../../services/features/src/kubernetes/cluster-health/record.js';
-import { expectationsKind } from '../../../services/features/src/host/expectations/record.js';
-import { longSpans, monthKind } from '../../../services/features/src/records/history/long-recap.js';
-import { dependenciesKind, type Use } from '../../../services/features/src/records/used-ports.js';
-import { portUnitsKind, suspicionsKind } from '../../../services/features/src/host/expectations/evidence.js';
-import { workloadsKind } from '../../../services/features/src/records/kubernetes/workloads-record.js';
-import { servedPortsKind, tagOf } from '../../../services/features/src/records/served-ports.js';
+import { completeFinding } from '@starling/monitor/core/finder';
+import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
+import { notificationsKind } from '@starling/monitor/records/notification-records';
+import { toListedChange } from '../../../services/monitor/src/past/changes/change-types.js';
+import { type JournalEntry, journalKind, makeChange } from '../../../services/monitor/src/past/changes/record.js';
+import type { Assignment } from '../../../services/monitor/src/traffic/checks/assignment.js';
+import { stripSlots } from '../../../services/monitor/src/platform/probes/strip.js';
+import { type CheckTarget, parseTarget } from '../../../services/monitor/src/platform/probes/target.js';
+import type { ServiceCheck } from '../../../services/monitor/src/core/policy/check-definition.js';
+import { type Vote, votesKind } from '../../../services/monitor/src/traffic/checks/record.js';
+import { clusterHealthKind, clusterParts } from '../../../services/monitor/src/kubernetes/cluster-health/record.js';
+import { expectationsKind } from '../../../services/monitor/src/host/expectations/record.js';
+import { longSpans, monthKind } from '../../../services/monitor/src/records/history/long-recap.js';
+import { dependenciesKind, type Use } from '../../../services/monitor/src/records/used-ports.js';
+import { portUnitsKind, suspicionsKind } from '../../../services/monitor/src/host/expectations/evidence.js';
+import { workloadsKind } from '../../../services/monitor/src/records/kubernetes/workloads-record.js';
+import { servedPortsKind, tagOf } from '../../../services/monitor/src/records/served-ports.js';
 import { callsOf, teamWorkloads } from './made-up-cluster.js';
 import type { MadeUpNode } from './made-up-node.js';
 

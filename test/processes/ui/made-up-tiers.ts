@@ -1,7 +1,7 @@
 /** Gives the pools of a large made-up fleet their learned dependencies. The port of one database machine is closed. */
-import { dependenciesKind, type Use } from '../../../services/features/src/records/used-ports.js';
-import { portUnitsKind, suspicionsKind } from '../../../services/features/src/host/expectations/evidence.js';
-import { servedPortsKind, tagOf } from '../../../services/features/src/records/served-ports.js';
+import { dependenciesKind, type Use } from '../../../services/monitor/src/records/used-ports.js';
+import { portUnitsKind, suspicionsKind } from '../../../services/monitor/src/host/expectations/evidence.js';
+import { servedPortsKind, tagOf } from '../../../services/monitor/src/records/served-ports.js';
 import type { MadeUpNode } from './made-up-node.js';
 
 const tiers: Readonly<Record<string, { readonly port: number; readonly needs: readonly string[] }>> = {

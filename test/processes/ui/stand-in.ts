@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { PolicyResponse } from '@starling/contract';
-import { readPolicy, ruleSettingsOf } from '@starling/features/policy';
+import { readPolicy, ruleSettingsOf } from '@starling/monitor/policy';
 import { openGateway } from '@starling/gateway';
 import type { NodeId } from '@starling/gossip';
 import { createLog } from '@starling/runtime';

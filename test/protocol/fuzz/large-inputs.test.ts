@@ -61,7 +61,7 @@ const readers: Readonly<Record<string, Reader>> = {
 function findReaders(): { name: string; url: string }[] {
   const services = join(import.meta.dirname, '..', '..', '..', 'services');
   const takesOneText = /^\s*(?:text|line|header|address): string[^,]*(?:,[^,]+ = [^,]+)*,?\s*$/;
-  return ['cli', 'contract', 'features', 'gateway', 'gossip', 'node', 'runtime', 'verification'].flatMap((service) =>
+  return ['cli', 'contract', 'monitor', 'gateway', 'gossip', 'node', 'runtime', 'verification'].flatMap((service) =>
     filesIn(join(services, service, 'src'))
       .filter((path) => /(?<!\.test|\.fixture)\.ts$/.test(path))
       .flatMap((path) => {

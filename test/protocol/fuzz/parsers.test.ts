@@ -28,20 +28,20 @@ import {
   parseSpiffeId,
   peekBundle,
 } from '@starling/gossip';
-import { recordKinds } from '@starling/features';
+import { recordKinds } from '@starling/monitor/record-kind-list';
 import { describe, expect, it } from 'vitest';
 import { randomBytes } from '../../../services/gossip/src/state/random.js';
 import { decodeMessage } from '../../../services/gossip/src/format/codec.js';
 import { clusterTagOf, verifyCredential } from '../../../services/network/src/certificates/credential.js';
 import { TrustedRoots } from '../../../services/runtime/src/certificates/trusted-roots.js';
 import { createSignatureVerifier } from '../../../services/network/src/identity/verify-signature.js';
-import { parsePrometheusText } from '../../../services/features/src/host/metrics/prometheus-text.js';
+import { parsePrometheusText } from '../../../services/monitor/src/host/metrics/prometheus-text.js';
 import {
   decodeListAnswer,
   decodeQuestion,
   decodeValuesAnswer,
-} from '../../../services/features/src/past/series/payloads.js';
-import { readFilter } from '../../../services/features/src/past/series/label-filter.js';
+} from '../../../services/monitor/src/past/series/payloads.js';
+import { readFilter } from '../../../services/monitor/src/past/series/label-filter.js';
 import { valuesQuestion } from '../vectors/series-vectors.js';
 import { fuzzRandom, mutate, runCount } from './mutation.js';
 

@@ -2,26 +2,26 @@
 import type { NodeStatus } from '@starling/contract';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { type FinderView, finderViewOf, runFinders } from '../../../services/features/src/core/finder.js';
-import { agreedEntrances } from '../../../services/features/src/records/entrances/agreed.js';
-import { type Entrance, entrancesKind } from '../../../services/features/src/records/entrances/record.js';
-import type { RecordKind } from '../../../services/features/src/records/record-kind.js';
-import { stallsKind } from '../../../services/features/src/records/stalls.js';
-import { checkFindings } from '../../../services/features/src/traffic/checks/findings.js';
+import { type FinderView, finderViewOf, runFinders } from '../../../services/monitor/src/core/finder.js';
+import { agreedEntrances } from '../../../services/monitor/src/records/entrances/agreed.js';
+import { type Entrance, entrancesKind } from '../../../services/monitor/src/records/entrances/record.js';
+import type { RecordKind } from '../../../services/monitor/src/records/record-kind.js';
+import { stallsKind } from '../../../services/monitor/src/records/stalls.js';
+import { checkFindings } from '../../../services/monitor/src/traffic/checks/findings.js';
 import {
   checkQualityKind,
   errorPagesKind,
   steadyVotesKind,
   type Vote,
   votesKind,
-} from '../../../services/features/src/traffic/checks/record.js';
-import { VerdictMemory } from '../../../services/features/src/traffic/checks/verdict-memory.js';
-import { type CheckVerdict, verdictsOf } from '../../../services/features/src/traffic/checks/verdicts.js';
+} from '../../../services/monitor/src/traffic/checks/record.js';
+import { VerdictMemory } from '../../../services/monitor/src/traffic/checks/verdict-memory.js';
+import { type CheckVerdict, verdictsOf } from '../../../services/monitor/src/traffic/checks/verdicts.js';
 import {
   assignmentOfEntrances,
   checkOfEntrance,
-} from '../../../services/features/src/traffic/entrances/entrance-checks.js';
-import { EntranceVerdicts } from '../../../services/features/src/traffic/entrances/entrance-verdicts.js';
+} from '../../../services/monitor/src/traffic/entrances/entrance-checks.js';
+import { EntranceVerdicts } from '../../../services/monitor/src/traffic/entrances/entrance-verdicts.js';
 import { repetitions } from '../../support/repetitions.js';
 
 const startMs = 1_800_000_000_000;

@@ -3,14 +3,14 @@
  * rules and routes. Only the pages, the disks and the transport of questions are made up.
  */
 import type { NodeStatus, SeriesResponse } from '@starling/contract';
-import { ConditionMonitor } from '../../../services/features/src/core/rules/condition-monitor.js';
-import type { Rules } from '../../../services/features/src/core/rules/rules.js';
-import { SeriesRecorder } from '../../../services/features/src/core/series-recorder.js';
-import { Applications } from '../../../services/features/src/host/metrics/applications/applications.js';
-import { seriesHandlers } from '../../../services/features/src/past/series/handlers.js';
-import { OwnAnswers } from '../../../services/features/src/past/series/own-answers.js';
-import { encodeQuestion } from '../../../services/features/src/past/series/payloads.js';
-import { startMs, VirtualStore } from '../../../services/features/src/past/series/series.fixture.js';
+import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condition-monitor.js';
+import type { Rules } from '../../../services/monitor/src/core/rules/rules.js';
+import { SeriesRecorder } from '../../../services/monitor/src/core/series-recorder.js';
+import { Applications } from '../../../services/monitor/src/host/metrics/applications/applications.js';
+import { seriesHandlers } from '../../../services/monitor/src/past/series/handlers.js';
+import { OwnAnswers } from '../../../services/monitor/src/past/series/own-answers.js';
+import { encodeQuestion } from '../../../services/monitor/src/past/series/payloads.js';
+import { startMs, VirtualStore } from '../../../services/monitor/src/past/series/series.fixture.js';
 
 export { startMs };
 export const tickSeconds = 5;

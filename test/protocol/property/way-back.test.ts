@@ -1,13 +1,13 @@
 /** Random histories of releases, rollbacks and unrelated outages. The real observers follow a link, a container and a Deployment. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { isNeededForWayBack } from '../../../services/features/src/core/named-changes.js';
-import { ContainerChanges } from '../../../services/features/src/past/changes/container-changes.js';
-import { MachineJournal } from '../../../services/features/src/past/changes/journal.js';
-import { describeSwap } from '../../../services/features/src/past/changes/link-changes.js';
-import { ReleaseLinks } from '../../../services/features/src/past/changes/release-links.js';
-import { parseContainers } from '../../../services/features/src/platform/machine/engine-api.js';
-import type { Files } from '../../../services/features/src/platform/machine/files.js';
+import { isNeededForWayBack } from '../../../services/monitor/src/core/named-changes.js';
+import { ContainerChanges } from '../../../services/monitor/src/past/changes/container-changes.js';
+import { MachineJournal } from '../../../services/monitor/src/past/changes/journal.js';
+import { describeSwap } from '../../../services/monitor/src/past/changes/link-changes.js';
+import { ReleaseLinks } from '../../../services/monitor/src/past/changes/release-links.js';
+import { parseContainers } from '../../../services/monitor/src/platform/machine/engine-api.js';
+import type { Files } from '../../../services/monitor/src/platform/machine/files.js';
 import { deploymentOf } from '../../../services/node/src/kubernetes/workloads.js';
 import { changesOfJournal, type PlacedChange, ProbeLog, waysBackOf, WorkloadWatcher } from '../../support/ways-back.js';
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { reportHistory } from '../../../services/features/src/traffic/checks/report.js';
-import { maxExtraAttempts } from '../../../services/features/src/core/verdicts/attempts.js';
+import { reportHistory } from '../../../services/monitor/src/traffic/checks/report.js';
+import { maxExtraAttempts } from '../../../services/monitor/src/core/verdicts/attempts.js';
 import { CheckSimulation } from './check-simulation.js';
 
 const url = 'https://shop.example';

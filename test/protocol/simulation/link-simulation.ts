@@ -4,16 +4,16 @@
  */
 import { limits, pickMany, type Random } from '@starling/gossip';
 import type { LinkReading, ProbeResult, ProbeType } from '@starling/runtime';
-import { blame, type Reporter } from '../../../services/features/src/members/links/blame.js';
+import { blame, type Reporter } from '../../../services/monitor/src/members/links/blame.js';
 import {
   burstsPerWindow,
   LinkMonitor,
   ticksPerWindow,
-} from '../../../services/features/src/members/links/link-monitor.js';
-import type { Links } from '../../../services/features/src/core/links.js';
-import { type LinkReport, linksKind, noLinks } from '../../../services/features/src/members/links/record.js';
-import { mtuSuspicion } from '../../../services/features/src/members/links/size-check.js';
-import { type SettledVerdict, Verdicts } from '../../../services/features/src/members/links/verdicts.js';
+} from '../../../services/monitor/src/members/links/link-monitor.js';
+import type { Links } from '../../../services/monitor/src/core/links.js';
+import { type LinkReport, linksKind, noLinks } from '../../../services/monitor/src/members/links/record.js';
+import { mtuSuspicion } from '../../../services/monitor/src/members/links/size-check.js';
+import { type SettledVerdict, Verdicts } from '../../../services/monitor/src/members/links/verdicts.js';
 import { targetDegree } from '../../../services/gossip/src/membership/target-degree.js';
 
 /** What happens to packets in one direction. */

@@ -1,6 +1,6 @@
 import { pickMany, type Random, seededRandom } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import type { FaultyLink, Fault } from '../../../services/features/src/members/links/record.js';
+import type { FaultyLink, Fault } from '../../../services/monitor/src/members/links/record.js';
 import { type Impairment, LinkSimulation, type SimulatedHost } from './link-simulation.js';
 import { isThorough, repetitions } from '../../support/repetitions.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
-import { hostedChecksKind, type Votes, votesKind } from '../../../services/features/src/traffic/checks/record.js';
-import { maxVoteAgeMs } from '../../../services/features/src/traffic/checks/verdicts.js';
+import { hostedChecksKind, type Votes, votesKind } from '../../../services/monitor/src/traffic/checks/record.js';
+import { maxVoteAgeMs } from '../../../services/monitor/src/traffic/checks/verdicts.js';
 import { CheckSimulation, type SimulatedHost, simulationStartMs } from './check-simulation.js';
 
 const shop = { shop: 'https://shop.example' };

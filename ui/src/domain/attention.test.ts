@@ -1,5 +1,5 @@
 import { inState } from '@starling/contract';
-import { findingsOf } from '@starling/features';
+import { findingsOf } from '@starling/monitor/status-findings';
 import { rejectionReasons } from '@starling/gossip/format';
 import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../test/support/findings.js';

@@ -15,7 +15,7 @@ import {
   titleOf,
   traitsOf,
 } from '@starling/contract';
-import { rejectionAdvice } from '@starling/features';
+import { rejectionAdvice } from '@starling/monitor/members/presence/rejections';
 import { type FindingRow, findingRowsOf } from './finding-rows.js';
 import { formatCount, formatMetric, formatSpan } from './format.js';
 import { shownMetric } from './metric-choice.js';

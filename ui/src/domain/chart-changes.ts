@@ -1,6 +1,6 @@
 /** Selects the changes that a chart marks: the changes of the services, sites or machines that it draws. */
 import { type Change, printable, type SeriesResponse } from '@starling/contract';
-import { parseSubject, subjectId } from '@starling/features';
+import { parseSubject, subjectId } from '@starling/monitor/core/causes/subject';
 import type { PlotTick } from './chart-content.js';
 import { type SeriesQuestion, valuesInFilter } from './series-question.js';
 import { serviceNameOf } from './service-graph.js';

@@ -8,7 +8,7 @@ import {
   printable,
   type TcpReason,
 } from '@starling/contract';
-import { placeNamesOf } from '@starling/features';
+import { placeNamesOf } from '@starling/monitor/members/links/attachment';
 import { formatQuantity } from './format.js';
 import type { NetworkView, ShownNode } from './network-view.js';
 

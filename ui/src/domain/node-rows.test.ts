@@ -1,4 +1,4 @@
-import { findingsOf } from '@starling/features';
+import { findingsOf } from '@starling/monitor/status-findings';
 import { expect, it } from 'vitest';
 import { viewOfSnapshot, type NetworkView } from './network-view.js';
 import { defaultSort, foldFine, matcher, rowsOf, type Sort, type RowFacts } from './node-rows.js';

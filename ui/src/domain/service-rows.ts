@@ -12,7 +12,9 @@ import {
   printable,
   type SiteSpan,
 } from '@starling/contract';
-import { kindOf, parseSubject, serviceOfRule, subjectId } from '@starling/features';
+import { kindOf } from '@starling/monitor/core/finding-kinds';
+import { parseSubject, subjectId } from '@starling/monitor/core/causes/subject';
+import { serviceOfRule } from '@starling/monitor/core/selected-series';
 import { durationText, isCheckOf } from './check-rows.js';
 import { formatQuantity, formatSince } from './format.js';
 import type { DatedIncident } from './logged-incidents.js';

@@ -16,7 +16,8 @@ import {
   type ShallowRef,
 } from 'vue';
 import { type Finding, findingsOwnedBy, groupByEach, sortFindings } from '@starling/contract';
-import { findingsOf, withOtherSides } from '@starling/features';
+import { findingsOf } from '@starling/monitor/status-findings';
+import { withOtherSides } from '@starling/monitor/members/links/other-sides';
 import type { Disagreement, Fallback, GatewayStatus, StreamMessage, UpstreamStatus } from '@starling/contract';
 import { fetchGateway, fetchNodesAt, noAnswerText } from '../api/rest.js';
 import { openStream, type Stream } from '../api/stream.js';

@@ -1,5 +1,5 @@
 /** `starling check add` and `starling check remove`: edit the policy, and apply it. */
-import { addCheck, removeCheck } from '@starling/features/policy';
+import { addCheck, removeCheck } from '@starling/monitor/policy';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
 import { editFlags, editPolicy } from '../policy/editing.js';

@@ -1,7 +1,7 @@
 import type { IncidentInfo, IncidentResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../test/support/findings.js';
-import { answerOf } from '../../../features/src/past/reports/report.js';
+import { answerOf } from '@starling/monitor/past/reports/report';
 import { formatIncident, formatIncidentList, incidentsCsv } from './incidents.js';
 
 const asOf = { node: 'a', name: 'a', time: '2026-12-22T16:00:00.000Z' };

@@ -20,7 +20,7 @@ import {
   schemas,
   type Session,
 } from '@starling/contract';
-import { findDoubts, readPolicy } from '@starling/features/policy';
+import { findDoubts, readPolicy } from '@starling/monitor/policy';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
 import { fetchFrom } from '../gateway-client.js';

@@ -1,6 +1,6 @@
 /** `starling policy`: prints the policy in force. */
 import { type PolicyResponse, printable, printableJson } from '@starling/contract';
-import { policySchema } from '@starling/features/policy';
+import { policySchema } from '@starling/monitor/policy';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
 import { queryFlags } from '../gateway-client.js';

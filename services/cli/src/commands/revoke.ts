@@ -1,6 +1,11 @@
 /** `starling revoke`: signs a revocation, hands it to one node, and waits until the others confirm it. */
 import { printable, stateText } from '@starling/contract';
-import { mergeRevocations, type Revocation, revocationsIn, revocationsKind } from '@starling/features';
+import {
+  mergeRevocations,
+  type Revocation,
+  revocationsIn,
+  revocationsKind,
+} from '@starling/monitor/members/revocations/record';
 import { readForeignFile } from '@starling/runtime';
 import { keyIdOf, OpenSslCertificate, parseCertificates } from '@starling/runtime/certificates';
 import { ApiClient } from '../api-client.js';

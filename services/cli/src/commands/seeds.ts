@@ -1,6 +1,13 @@
 /** `starling seeds`: replaces the seeds of all nodes, and of later invitations. */
 import { listOf } from '@starling/contract';
-import { type SeedList, seedListCodec, seedListLimits, seedsEntryKey, seedsKind, signEntry } from '@starling/features';
+import {
+  type SeedList,
+  seedListCodec,
+  seedListLimits,
+  seedsEntryKey,
+  seedsKind,
+} from '@starling/monitor/core/seed-list';
+import { signEntry } from '@starling/gossip/format';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
 import { gatewayFlags } from '../gateway-client.js';

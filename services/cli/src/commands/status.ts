@@ -39,7 +39,8 @@ import {
   stateText,
   tcpReasonTexts,
 } from '@starling/contract';
-import { findingsOf, runningElsewhere, withOtherSides } from '@starling/features';
+import { findingsOf } from '@starling/monitor/status-findings';
+import { runningElsewhere, withOtherSides } from '@starling/monitor/members/links/other-sides';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
 import { fetchFrom, isHostFolder, queryFlags } from '../gateway-client.js';

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { syncBuiltinESMExports } from 'node:module';
 import os, { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pageAddressCodec, pageKind } from '@starling/features';
+import { pageAddressCodec, pageKind } from '@starling/monitor/alerting/notifications/page-record';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { runInProcess } from '../../../../test/support/command-in-process.js';
 import { serveForTest } from '../../../../test/support/receiver-imitations.js';

@@ -3,7 +3,7 @@
  * ssh to `starling join --update`, because the addresses of receivers are secrets that must stay out of the gossip.
  */
 import { listOf } from '@starling/contract';
-import { readPageUrl, readSinks } from '@starling/features/node';
+import { readPageUrl, readSinks } from '@starling/monitor/alerting/notifications/addresses';
 import { editTextFile } from '../edited-file.js';
 import { CommandError } from '../usage.js';
 import { ownAddresses } from './addresses.js';

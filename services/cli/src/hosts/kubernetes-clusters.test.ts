@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { policyKind, unpackPolicy } from '@starling/features/policy';
+import { policyKind, unpackPolicy } from '@starling/monitor/policy';
 import { parseCertificates } from '@starling/runtime/certificates';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';

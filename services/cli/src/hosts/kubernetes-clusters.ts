@@ -6,7 +6,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename } from 'node:path';
 import { helmUpgrade, shellLine } from '@starling/contract';
-import { hasContent, type Policy } from '@starling/features/policy';
+import { hasContent, type Policy } from '@starling/monitor/policy';
 import { parseCertificates } from '@starling/runtime/certificates';
 import { makeFolder, writeFileAtomically } from '../files.js';
 import { commandName } from '../installation.js';

@@ -3,8 +3,8 @@ import { createHash, generateKeyPairSync, randomBytes, sign } from 'node:crypto'
 import { existsSync, readdirSync } from 'node:fs';
 import { homedir, hostname } from 'node:os';
 import { join, resolve } from 'node:path';
-import type { EntrySigner, Revocation } from '@starling/features';
-import { formatSpiffeId } from '@starling/gossip/format';
+import { type EntrySigner, formatSpiffeId } from '@starling/gossip/format';
+import type { Revocation } from '@starling/monitor/members/revocations/record';
 import { readForeignFile, readTextFile } from '@starling/runtime';
 import { keyIdOf, OpenSslCertificate, parsePrivateKey, readRoots } from '@starling/runtime/certificates';
 import { makeLeaf, makeRoot, readRoot } from '../authority/authority.js';

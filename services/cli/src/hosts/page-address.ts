@@ -1,7 +1,7 @@
 /** Derives the settings of nodes and gateways from the one address at which people open the web UI. */
 import { isIP } from 'node:net';
 import { isLoopbackName } from '@starling/contract';
-import { readPageUrl } from '@starling/features/node';
+import { readPageUrl } from '@starling/monitor/alerting/notifications/addresses';
 import { UsageError } from '../usage.js';
 import type { NetworkSettings } from './invitation.js';
 import type { Variables } from './settings-file.js';

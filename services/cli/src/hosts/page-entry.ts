@@ -1,7 +1,13 @@
 /** Tells a running network where its web UI is. */
 import { lookup } from 'node:dns/promises';
 import type { PageResponse } from '@starling/contract';
-import { pageAddressCodec, pageAddressLimits, pageEntryKey, pageKind, signEntry } from '@starling/features';
+import {
+  pageAddressCodec,
+  pageAddressLimits,
+  pageEntryKey,
+  pageKind,
+} from '@starling/monitor/alerting/notifications/page-record';
+import { signEntry } from '@starling/gossip/format';
 import { ApiClient } from '../api-client.js';
 import { useGateway } from '../gateway-client.js';
 import { commandName } from '../installation.js';

@@ -4,7 +4,12 @@
  * invited because the network lists it.
  */
 import { findNodes, printable, stateText } from '@starling/contract';
-import { mergeRevocations, type Revocation, revocationsIn, revocationsKind } from '@starling/features';
+import {
+  mergeRevocations,
+  type Revocation,
+  revocationsIn,
+  revocationsKind,
+} from '@starling/monitor/members/revocations/record';
 import { ApiClient } from '../api-client.js';
 import { commandName } from '../installation.js';
 import { verifiedEntries } from '../signed-entries.js';

@@ -1,7 +1,7 @@
 import { generateKeyPairSync, sign } from 'node:crypto';
-import { type ReplicatedEntry, type Revocation, revocationsIn, revocationsKind } from '@starling/features';
-import { isEntrySignature } from '@starling/features/node';
-import { EntrySet } from '@starling/network/replicated';
+import type { ReplicatedEntry } from '@starling/gossip/format';
+import { type Revocation, revocationsIn, revocationsKind } from '@starling/monitor/members/revocations/record';
+import { EntrySet, isEntrySignature } from '@starling/network/replicated';
 import { describe, expect, it } from 'vitest';
 import { operatorIdOf } from './keys.js';
 import { checkNameIsNotReused, findTargets, formatProgress, planEntries } from './revocation-plan.js';

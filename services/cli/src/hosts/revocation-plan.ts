@@ -3,15 +3,12 @@ import { findNodes, printable, type RevocationsResponse } from '@starling/contra
 import {
   decodeRevocations,
   encodeRevocations,
-  type EntrySigner,
-  type ReplicatedEntry,
   type Revocation,
   revocationsIn,
   revocationsKind,
-  signEntry,
   subjectOfRevocation,
-} from '@starling/features';
-import { isNodeId } from '@starling/gossip/format';
+} from '@starling/monitor/members/revocations/record';
+import { type EntrySigner, isNodeId, type ReplicatedEntry, signEntry } from '@starling/gossip/format';
 import { commandName } from '../installation.js';
 import { CommandError } from '../usage.js';
 import type { KeyedNode } from './members.js';

@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Policy, readPolicy } from '@starling/features/policy';
+import { type Policy, readPolicy } from '@starling/monitor/policy';
 import { parseCertificates } from '@starling/runtime/certificates';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { ApiClient } from '../api-client.js';

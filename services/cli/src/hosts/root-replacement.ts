@@ -12,7 +12,7 @@
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { dayMs, parseJson } from '@starling/contract';
-import { additionsIn, includesItem, itemsOfPolicy, policyKind, readPolicy } from '@starling/features/policy';
+import { additionsIn, includesItem, itemsOfPolicy, policyKind, readPolicy } from '@starling/monitor/policy';
 import { isNodeId } from '@starling/gossip/format';
 import { parseCertificates } from '@starling/runtime/certificates';
 import { makeFolder, writeFileAtomically } from '../files.js';

@@ -6,7 +6,7 @@ import type { X509Certificate } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type PolicyResponse, soleUriOf } from '@starling/contract';
-import { policyKind } from '@starling/features/policy';
+import { policyKind } from '@starling/monitor/policy';
 import { isNodeId } from '@starling/gossip/format';
 import { parseCertificates } from '@starling/runtime/certificates';
 import type { ApiClient } from '../api-client.js';

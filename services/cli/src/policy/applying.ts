@@ -1,6 +1,6 @@
 /** Signs a policy with the operator key, and waits until the nodes confirm it. */
 import { helmStepForFile, helmUpgrade, type PolicyResponse, printable, printableJson } from '@starling/contract';
-import { signEntry } from '@starling/features';
+import { signEntry } from '@starling/gossip/format';
 import {
   findDoubts,
   type Item,
@@ -11,7 +11,7 @@ import {
   type Policy,
   policyEntryKey,
   policyKind,
-} from '@starling/features/policy';
+} from '@starling/monitor/policy';
 import type { ApiClient } from '../api-client.js';
 import type { Values } from '../command.js';
 import { gatewayFlags } from '../gateway-client.js';

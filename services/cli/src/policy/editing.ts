@@ -8,7 +8,7 @@ import {
   policyKind,
   readPolicy,
   unpackPolicy,
-} from '@starling/features/policy';
+} from '@starling/monitor/policy';
 import type { Result } from '@starling/gossip/format';
 import type { ApiClient } from '../api-client.js';
 import { clusterPaths } from '../cluster/cluster-paths.js';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import type { EditorRequest } from '@starling/contract';
-import { type Policy, policyKind, readPolicy } from '@starling/features/policy';
+import { type Policy, policyKind, readPolicy } from '@starling/monitor/policy';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { OperatorFolder } from '../hosts/operator-folder.js';
 import { verifiedEntries } from '../signed-entries.js';

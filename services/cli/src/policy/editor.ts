@@ -14,15 +14,7 @@ import {
   type RuleFields,
   ruleFieldsSchema,
 } from '@starling/contract';
-import {
-  addCheck,
-  addMute,
-  type Policy,
-  removeCheck,
-  removeMute,
-  removeRule,
-  setRule,
-} from '@starling/features/policy';
+import { addCheck, addMute, type Policy, removeCheck, removeMute, removeRule, setRule } from '@starling/monitor/policy';
 import type { Result } from '@starling/gossip/format';
 import { editTextFile } from '../edited-file.js';
 import type { OperatorFolder } from '../hosts/operator-folder.js';

@@ -1,5 +1,5 @@
 import { printable } from '@starling/contract';
-import { maxPolicyBytes, type Policy, readPolicy } from '@starling/features/policy';
+import { maxPolicyBytes, type Policy, readPolicy } from '@starling/monitor/policy';
 import { decodeText, formatSize, readTextFile } from '@starling/runtime';
 import { CommandError } from '../usage.js';
 

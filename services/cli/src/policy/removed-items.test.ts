@@ -1,4 +1,4 @@
-import { readPolicy } from '@starling/features/policy';
+import { readPolicy } from '@starling/monitor/policy';
 import { expect, it } from 'vitest';
 import { describeRemovedItems } from './removed-items.js';
 

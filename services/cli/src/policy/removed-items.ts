@@ -10,7 +10,7 @@ import {
   policyKind,
   readPolicy,
   unpackPolicy,
-} from '@starling/features/policy';
+} from '@starling/monitor/policy';
 import { OperatorFolder } from '../hosts/operator-folder.js';
 import { verifiedEntries } from '../signed-entries.js';
 import { CommandError } from '../usage.js';

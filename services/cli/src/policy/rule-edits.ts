@@ -1,6 +1,6 @@
 /** `starling rules set` and `starling rules remove`: edit a rule of the policy, and apply the policy. */
 import { patternsOf, printable, readFilter, type RuleFields } from '@starling/contract';
-import { removeRule, setRule } from '@starling/features/policy';
+import { removeRule, setRule } from '@starling/monitor/policy';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
 import { editFlags, editPolicy } from './editing.js';

@@ -1,4 +1,4 @@
-import { readPolicy, zoneRulesDigestOf } from '@starling/features/policy';
+import { readPolicy, zoneRulesDigestOf } from '@starling/monitor/policy';
 import { expect, it } from 'vitest';
 import { describeZoneDifferences } from './zone-rules.js';
 

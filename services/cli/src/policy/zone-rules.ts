@@ -1,6 +1,6 @@
 /** Finds the senders that would open a maintenance window at another time than this computer expects. */
 import { listOf } from '@starling/contract';
-import { type Policy, type PolicyStatus, zoneRulesDigestOf } from '@starling/features/policy';
+import { type Policy, type PolicyStatus, zoneRulesDigestOf } from '@starling/monitor/policy';
 import type { ApiClient } from '../api-client.js';
 
 /** Call it once the nodes have confirmed the policy. An absent sender is not compared. */

@@ -14,8 +14,8 @@ import { join } from 'node:path';
 import { seededRandom } from '@starling/gossip';
 import { build } from 'vite';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { parseHistory } from '../../../features/src/past/history/history-store.js';
-import { historyFile, recentHistoryFile } from '../../../features/src/past/history/node.js';
+import { parseHistory } from '@starling/monitor/past/history/history-store';
+import { historyFile, recentHistoryFile } from '@starling/monitor/past/history/node';
 import { StateFile } from './state-file.js';
 
 let folder: string;
@@ -107,7 +107,7 @@ it(`holds a complete history after each of ${deaths} kill -9`, { timeout: 60_000
       rollupOptions: {
         input: {
           file: join(import.meta.dirname, 'state-file.ts'),
-          history: join(import.meta.dirname, '..', '..', '..', 'features', 'src', 'past', 'history', 'history.ts'),
+          history: join(import.meta.dirname, '..', '..', '..', 'monitor', 'src', 'past', 'history', 'history.ts'),
         },
         output: { entryFileNames: '[name].mjs' },
       },

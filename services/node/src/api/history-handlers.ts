@@ -10,7 +10,8 @@ import {
   type RouteHandlers,
   selectMetrics,
 } from '@starling/contract';
-import { type LoggedIncident, pastFindings } from '@starling/features';
+import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
+import { pastFindings } from '@starling/monitor/past-findings';
 import { limits, type Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from '../network-reader.js';
 import type { LazyBody } from './json-body.js';

@@ -7,7 +7,8 @@ import {
   type WholeIncident,
   wholeIncidentsOf,
 } from '@starling/contract';
-import { kindOf, describeIncident, endOf, findIncident, type LoggedIncident } from '@starling/features';
+import { kindOf } from '@starling/monitor/core/finding-kinds';
+import { describeIncident, endOf, findIncident, type LoggedIncident } from '@starling/monitor/core/incidents/incident';
 import type { Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from '../network-reader.js';
 import { throwUnknownNode } from './route-parts.js';

@@ -1,6 +1,6 @@
 /** The present state of the network. */
 import { findNodes, type NodesResponse, type NodeSummary, ProblemError, type RouteHandlers } from '@starling/contract';
-import { recordKinds } from '@starling/features';
+import { recordKinds } from '@starling/monitor/record-kind-list';
 import type { NodeId, Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from '../network-reader.js';
 import { nodesAt } from './history-handlers.js';

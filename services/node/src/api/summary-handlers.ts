@@ -14,7 +14,10 @@ import {
   type WholeIncident,
   wholeIncidentsOf,
 } from '@starling/contract';
-import { describeIncident, headlineOfIncident, incidentLimits, kindOf } from '@starling/features';
+import { describeIncident } from '@starling/monitor/core/incidents/incident';
+import { headlineOfIncident } from '@starling/monitor/past/reports/headline';
+import { incidentLimits } from '@starling/monitor/core/incidents/incident-log';
+import { kindOf } from '@starling/monitor/core/finding-kinds';
 import type { Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from '../network-reader.js';
 import { findGaps, type Gap } from './data-gaps.js';

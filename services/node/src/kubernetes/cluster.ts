@@ -2,14 +2,14 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { CoreV1Event, V1DaemonSet, V1Lease, V1Node, V1Pod, V1Taint } from '@kubernetes/client-node';
-import {
-  type Cluster,
-  type ClusterEviction,
-  type ClusterMachine,
-  type ClusterPod,
-  type ClusterWatch,
-  withoutAddresses,
-} from '@starling/features/node';
+import type {
+  Cluster,
+  ClusterEviction,
+  ClusterMachine,
+  ClusterPod,
+  ClusterWatch,
+} from '@starling/monitor/platform/kubernetes/cluster';
+import { withoutAddresses } from '@starling/monitor/platform/foreign-text';
 import type { ApiServerError } from '../errors.js';
 import { awaitsCertManager } from './cert-manager-check.js';
 import { type KubernetesClient, throwApiServerError } from './client.js';

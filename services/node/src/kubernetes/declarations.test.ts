@@ -1,13 +1,13 @@
 /** From two versions of an object to the words of a message. */
 import type { V1Container, V1ObjectMeta, V1Service } from '@kubernetes/client-node';
-import type { ClusterWorkload, DeclaredObject } from '@starling/features/node';
+import type { ClusterWorkload, DeclaredObject } from '@starling/monitor/platform/kubernetes/cluster';
 import { expect, it } from 'vitest';
-import { DeclaredChanges } from '../../../features/src/kubernetes/workloads/declared-changes.js';
-import { describeChangeBriefly, toListedChange } from '../../../features/src/past/changes/change-types.js';
-import { changesOfObject } from '../../../features/src/past/changes/cluster-changes.js';
-import { GoodProbes } from '../../../features/src/past/changes/good-probes.js';
-import { wayBackOf } from '../../../features/src/past/changes/way-back.js';
-import { type WorkloadReport, workloadsKind } from '../../../features/src/records/kubernetes/workloads-record.js';
+import { DeclaredChanges } from '@starling/monitor/kubernetes/workloads/declared-changes';
+import { describeChangeBriefly, toListedChange } from '@starling/monitor/past/changes/change-types';
+import { changesOfObject } from '@starling/monitor/past/changes/cluster-changes';
+import { GoodProbes } from '@starling/monitor/past/changes/good-probes';
+import { wayBackOf } from '@starling/monitor/past/changes/way-back';
+import { type WorkloadReport, workloadsKind } from '@starling/monitor/records/kubernetes/workloads-record';
 import { declarationOfWorkload, declaredConfigMap, declaredIngress, declaredService } from './declarations.js';
 
 /** Without a manager, the object has only the entry of its installation, as after `kubectl scale`. */

@@ -18,8 +18,8 @@ import {
   type DeclaredObject,
   podAnnotationsField,
   repositoryFieldOf,
-  withoutAddresses,
-} from '@starling/features/node';
+} from '@starling/monitor/platform/kubernetes/cluster';
+import { withoutAddresses } from '@starling/monitor/platform/foreign-text';
 import { nameOf } from './pods.js';
 
 /** The name of a field for people, and its value. A field without a value is left out. */

@@ -1,6 +1,7 @@
 /** Reads Traefik's IngressRoute. The object has the same shape in both API groups. */
 import type { KubernetesObject } from '@kubernetes/client-node';
-import { type ClusterRoute, type RouteRule, routeMatchesOf } from '@starling/features/node';
+import type { ClusterRoute, RouteRule } from '@starling/monitor/platform/kubernetes/routes';
+import { routeMatchesOf } from '@starling/monitor/traffic/entrances/traefik-rule';
 import { counterNamesOfIngressRoute } from './counter-names.js';
 
 interface Backend {

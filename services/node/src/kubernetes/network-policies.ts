@@ -1,6 +1,6 @@
 /** Reduces a NetworkPolicy to what a message can name. No address and no port is kept. */
 import type { V1NetworkPolicy } from '@kubernetes/client-node';
-import type { ClusterNetworkPolicy, TrafficRules } from '@starling/features/node';
+import type { ClusterNetworkPolicy, TrafficRules } from '@starling/monitor/platform/kubernetes/network-policies';
 import { hashOf, writerOfSpec } from './declarations.js';
 import { nameOf } from './pods.js';
 

@@ -1,6 +1,7 @@
 /** Watches the pods of this node's machine, with the selector that each kubelet uses too. */
 import type { V1Pod } from '@kubernetes/client-node';
-import { metricsLabelsOf, type OwnPod, type OwnPodWatch, type PodEndpoint } from '@starling/features/node';
+import { metricsLabelsOf } from '@starling/monitor/platform/metrics-labels';
+import type { OwnPod, OwnPodWatch, PodEndpoint } from '@starling/monitor/platform/kubernetes/cluster';
 import type { KubernetesClient } from './client.js';
 import { watchCollection, type WatchOptions } from './collection.js';
 import { nameOf } from './pods.js';

@@ -4,16 +4,16 @@
  */
 import { createHash } from 'node:crypto';
 import type { V1Container, V1ContainerStatus, V1ObjectMeta, V1Pod, V1ReplicaSet } from '@kubernetes/client-node';
-import {
-  type Amounts,
-  type ClusterReplicaSet,
-  type ClusterWorkload,
-  type ObjectReference,
-  type Obstacle,
-  type PodState,
-  withoutAddresses,
-  type WorkloadPod,
-} from '@starling/features/node';
+import type {
+  Amounts,
+  ClusterReplicaSet,
+  ObjectReference,
+  Obstacle,
+  PodState,
+  WorkloadPod,
+} from '@starling/monitor/platform/kubernetes/pods';
+import type { ClusterWorkload } from '@starling/monitor/platform/kubernetes/cluster';
+import { withoutAddresses } from '@starling/monitor/platform/foreign-text';
 
 /** The label that a Deployment gives to its ReplicaSets and pods. */
 export const deploymentLabel = 'pod-template-hash';

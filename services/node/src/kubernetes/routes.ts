@@ -13,19 +13,19 @@ import type {
   V1Service,
   V1StatefulSet,
 } from '@kubernetes/client-node';
-import {
-  type ClusterGateway,
-  type ClusterIngressClass,
-  type ClusterRoute,
-  entranceLabel,
-  type RoutedService,
-  type RouteParent,
-  type RouteRule,
-  type RouteSnapshot,
-  type RouteWatch,
-  type ScaledWorkload,
-  type UnreadKind,
-} from '@starling/features/node';
+import type {
+  ClusterGateway,
+  ClusterIngressClass,
+  ClusterRoute,
+  RoutedService,
+  RouteParent,
+  RouteRule,
+  RouteSnapshot,
+  RouteWatch,
+  ScaledWorkload,
+  UnreadKind,
+} from '@starling/monitor/platform/kubernetes/routes';
+import { entranceLabel } from '@starling/monitor/records/entrances/declaration';
 import type { KubernetesClient } from './client.js';
 import { type Collection, watchCollection, type WatchOptions } from './collection.js';
 import { counterNamesOfHttpRoute, counterNamesOfIngress } from './counter-names.js';

@@ -1,4 +1,4 @@
-import type { WorkloadSnapshot, WorkloadWatch } from '@starling/features/node';
+import type { WorkloadSnapshot, WorkloadWatch } from '@starling/monitor/platform/kubernetes/cluster';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.js';
 import { type ApiObject, FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';

@@ -1,6 +1,6 @@
 /** Watches all EndpointSlices, and tells from them which pods are behind each Service. No address is kept. */
 import type { V1EndpointSlice } from '@kubernetes/client-node';
-import type { ClusterService, WorkloadWatch } from '@starling/features/node';
+import type { ClusterService, WorkloadWatch } from '@starling/monitor/platform/kubernetes/cluster';
 import type { KubernetesClient } from './client.js';
 import { watchCollection, type WatchOptions } from './collection.js';
 

@@ -1,5 +1,5 @@
 import type { V1Pod } from '@kubernetes/client-node';
-import type { WorkloadSnapshot, WorkloadWatch } from '@starling/features/node';
+import type { WorkloadSnapshot, WorkloadWatch } from '@starling/monitor/platform/kubernetes/cluster';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.js';
 import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';

@@ -12,14 +12,14 @@ import type {
   V1Pod,
   V1StatefulSet,
 } from '@kubernetes/client-node';
-import {
-  type ClusterCronJob,
-  type ClusterWarning,
-  type ClusterWorkload,
-  type DeclaredObject,
-  type Obstacle,
-  type WorkloadWatch,
-} from '@starling/features/node';
+import type {
+  ClusterCronJob,
+  ClusterWarning,
+  ClusterWorkload,
+  DeclaredObject,
+  WorkloadWatch,
+} from '@starling/monitor/platform/kubernetes/cluster';
+import type { Obstacle } from '@starling/monitor/platform/kubernetes/pods';
 import type { ApiServerError } from '../errors.js';
 import { type KubernetesClient, throwApiServerError } from './client.js';
 import { type Collection, watchCollection, type WatchOptions } from './collection.js';

@@ -1,4 +1,4 @@
-import { withoutPeerText } from '@starling/features';
+import { withoutPeerText } from '@starling/monitor/members/presence/refusals';
 import type { EngineEvent, Now } from '@starling/gossip';
 import type { Log } from '@starling/runtime';
 

@@ -8,7 +8,7 @@ import {
   printable,
   raisesAlert,
 } from '@starling/contract';
-import { incidentLabelOf } from '@starling/features';
+import { incidentLabelOf } from '@starling/monitor/core/incidents/problem';
 import {
   familyName,
   formatLabels,

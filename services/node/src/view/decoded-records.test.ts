@@ -1,4 +1,4 @@
-import { restartsKind } from '@starling/features';
+import { restartsKind } from '@starling/monitor/records/restarts-record';
 import { expect, it } from 'vitest';
 import { DecodedRecords } from './decoded-records.js';
 

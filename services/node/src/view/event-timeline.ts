@@ -1,5 +1,7 @@
 import { type Absence, type NodeStatus, timeOf, type TimelineEvent } from '@starling/contract';
-import { ClockSteps, describeRestart, type Restart } from '@starling/features';
+import { ClockSteps } from '@starling/monitor/platform/clock-steps';
+import { describeRestart } from '@starling/monitor/members/restarts/findings';
+import type { Restart } from '@starling/monitor/records/restarts-record';
 import type { EngineEvent, MemberState, NodeId, Now, RejectionReason } from '@starling/gossip';
 
 export const timelineLimits = {

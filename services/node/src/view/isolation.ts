@@ -1,4 +1,4 @@
-import { describeRefusal, isRefusedHere } from '@starling/features';
+import { describeRefusal, isRefusedHere } from '@starling/monitor/members/presence/refusals';
 import type { EngineEvent, Now } from '@starling/gossip';
 
 /**

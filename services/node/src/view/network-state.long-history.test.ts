@@ -6,8 +6,8 @@ import {
   hourMs,
   received,
   VirtualMachine,
-} from '../../../features/src/past/history/long/long-history.fixture.js';
-import { longKinds } from '../../../features/src/records/history/long-recap.js';
+} from '../../../monitor/src/past/history/long/long-history.fixture.js';
+import { longKinds } from '@starling/monitor/records/history/long-recap';
 import { readRange } from '../api/time-query.js';
 
 const metric = metricId(received);

@@ -1,5 +1,6 @@
 import type { Absence, CertificateInfo, ConditionInfo, NodeDetail, NodeStatus, NodeSummary } from '@starling/contract';
-import { type Condition, type Restart, restartsKind } from '@starling/features';
+import type { Condition } from '@starling/monitor/core/rules/record';
+import { type Restart, restartsKind } from '@starling/monitor/records/restarts-record';
 import {
   aliveForMs,
   type CredentialFacts,

@@ -1,5 +1,7 @@
 /** What exists before all other parts of a node. */
-import type { ExceptionSwitch, FeatureList, Findings } from '@starling/features/node';
+import type { ExceptionSwitch } from '@starling/monitor/core/exceptions';
+import type { FeatureList } from '@starling/monitor/core/feature-list';
+import type { Findings } from '@starling/monitor/core/findings';
 import type { Platform } from './platform.js';
 import type { NodeResources } from './resources.js';
 

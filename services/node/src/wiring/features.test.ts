@@ -1,19 +1,13 @@
-import {
-  type Feature,
-  type FeatureList,
-  listFeatures,
-  type Needs,
-  type NodeServices,
-  type NoSettings,
-  type RunningFeature,
-} from '@starling/features/node';
+import type { Feature, NoSettings, RunningFeature } from '@starling/monitor/core/feature';
+import { type FeatureList, listFeatures } from '@starling/monitor/core/feature-list';
+import type { Needs, NodeServices } from '@starling/monitor/core/needs';
 import { encodeBundleReferences, kinds } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
 import { bundleOf, CoreRig, firstBundleOf, toyKey } from '../../../../test/support/core-rig.js';
 import { RevocationFilter } from '../../../network/src/certificates/revoked.js';
 import type { NodeBase } from './base.js';
 import { type FeatureDependencies, RunningFeatures } from './features.js';
-import { contextOf } from '../../../features/src/core/context.fixture.js';
+import { contextOf } from '../../../monitor/src/core/context.fixture.js';
 
 const [relay, stolen] = [toyKey(1, 1), toyKey(1, 2)];
 

@@ -1,18 +1,16 @@
 /** Starts a list of features, and passes them what happens in the node. */
 import type { RouteHandlers } from '@starling/contract';
-import { recordKinds } from '@starling/features';
+import { recordKinds } from '@starling/monitor/record-kind-list';
 import {
   type FeatureContext,
-  type FeatureList,
   FeatureStartError,
-  type ListedFeature,
-  type ListOffers,
-  type NodeServices,
   type Reading,
-  RecordPublisher,
   type RunningFeature,
-  SeriesRecorder,
-} from '@starling/features/node';
+} from '@starling/monitor/core/feature';
+import type { FeatureList, ListedFeature, ListOffers } from '@starling/monitor/core/feature-list';
+import type { NodeServices } from '@starling/monitor/core/needs';
+import { RecordPublisher } from '@starling/monitor/core/record-publisher';
+import { SeriesRecorder } from '@starling/monitor/core/series-recorder';
 import type { EngineEvent, Now } from '@starling/gossip';
 import { StartError } from '@starling/network';
 import { formatHostPort } from '@starling/runtime';

@@ -1,6 +1,6 @@
 /** The optional use of the Kubernetes API. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Cluster } from '@starling/features/node';
+import type { Cluster } from '@starling/monitor/platform/kubernetes/cluster';
 import type { Kubernetes, KubernetesApi } from '../kubernetes/kubernetes.js';
 import type { Settings } from '../own-settings.js';
 import type { NetworkState } from '../view/network-state.js';

@@ -1,14 +1,11 @@
 /** Connects the collectors of the machine to the sampler. */
 import type { NodeSummary } from '@starling/contract';
-import {
-  type Reading,
-  askMountHelper,
-  askOwnMounts,
-  openTelemetry,
-  type Telemetry,
-  userMetricCollector,
-  watchTextFiles,
-} from '@starling/features/node';
+import type { Reading } from '@starling/monitor/core/feature';
+import { askMountHelper } from '@starling/monitor/host/metrics/mount-helper';
+import { askOwnMounts } from '@starling/monitor/host/metrics/own-mounts';
+import { openTelemetry, type Telemetry } from '@starling/monitor/host/metrics/telemetry';
+import { userMetricCollector } from '@starling/monitor/host/metrics/user-metrics';
+import { watchTextFiles } from '@starling/monitor/host/metrics/user-sources';
 import { fromMultiple, metricId, toMultiple } from '@starling/gossip';
 import { Sampler } from '../sampler.js';
 import type { Settings } from '../own-settings.js';

@@ -1,6 +1,6 @@
 /** What the owner sets during a run, and what the nodes still know of it at the end. */
 import { ProblemError } from '@starling/contract';
-import { addCheck, readPolicy } from '@starling/features/policy';
+import { addCheck, readPolicy } from '@starling/monitor/policy';
 import type { OperatorFolder } from '../../../../services/cli/src/hosts/operator-folder.js';
 import { signPolicy } from '../../../../services/cli/src/policy/applying.js';
 import { signedPolicy } from '../../../../services/cli/src/policy/editing.js';

@@ -3,20 +3,23 @@
  * state of the nodes and the silences. replay.ts runs that logic again from the recording.
  */
 import type { AsOf, Finding, NodeStatus } from '@starling/contract';
-import type { FeatureList, Findings, ListedFeature, Needs, RunningFeature } from '@starling/features/node';
-import { nodeFeatures } from '@starling/features/node-features';
-import { withdrawalsKind } from '../../../../services/features/src/core/rules/withdrawals.js';
-import type { Graph } from '../../../../services/features/src/core/causes/graph.js';
+import type { FeatureList, ListedFeature } from '@starling/monitor/core/feature-list';
+import type { Findings } from '@starling/monitor/core/findings';
+import type { Needs } from '@starling/monitor/core/needs';
+import type { RunningFeature } from '@starling/monitor/core/feature';
+import { nodeFeatures } from '@starling/monitor/node-features';
+import { withdrawalsKind } from '../../../../services/monitor/src/core/rules/withdrawals.js';
+import type { Graph } from '../../../../services/monitor/src/core/causes/graph.js';
 import {
   type GraphPart,
   type Need,
   parseSubject,
   type SubjectId,
-} from '../../../../services/features/src/core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../../../services/features/src/core/finder.js';
-import type { RecordKind } from '../../../../services/features/src/records/record-kind.js';
-import { workloadsKind } from '../../../../services/features/src/records/kubernetes/workloads-record.js';
-import { silencesKind } from '../../../../services/features/src/alerting/silences/record.js';
+} from '../../../../services/monitor/src/core/causes/subject.js';
+import type { FinderView, FindingDraft } from '../../../../services/monitor/src/core/finder.js';
+import type { RecordKind } from '../../../../services/monitor/src/records/record-kind.js';
+import { workloadsKind } from '../../../../services/monitor/src/records/kubernetes/workloads-record.js';
+import { silencesKind } from '../../../../services/monitor/src/alerting/silences/record.js';
 import { play, type Run, type Scenario } from '../scenario.js';
 import { SearchSwitch } from './switch.js';
 

@@ -3,23 +3,25 @@
  * one sender, repeats no probe, and lacks the remarks of the stage `annotate`, so confirm a difference on the fleet.
  */
 import type { AsOf, Finding } from '@starling/contract';
-import { type ExceptionSwitch, Findings, readSinks } from '@starling/features/node';
+import type { ExceptionSwitch } from '@starling/monitor/core/exceptions';
+import { Findings } from '@starling/monitor/core/findings';
+import { readSinks } from '@starling/monitor/alerting/notifications/addresses';
 import type { Now, ReplicatedEntry } from '@starling/gossip';
 import { StallMeter } from '@starling/runtime';
-import type { GraphPart } from '../../../../services/features/src/core/causes/subject.js';
-import { Deliveries } from '../../../../services/features/src/alerting/notifications/deliveries.js';
-import { Notifier } from '../../../../services/features/src/alerting/notifications/notifier.js';
-import { emptyState } from '../../../../services/features/src/alerting/notifications/stored-state.js';
-import type { RecordKind } from '../../../../services/features/src/records/record-kind.js';
-import { type Notified, notificationsKind } from '../../../../services/features/src/records/notification-records.js';
-import { Acknowledgements } from '../../../../services/features/src/alerting/silences/acknowledgements.js';
-import { attachSilences, silencesOf } from '../../../../services/features/src/alerting/silences/findings.js';
-import { silencesKind } from '../../../../services/features/src/alerting/silences/record.js';
+import type { GraphPart } from '../../../../services/monitor/src/core/causes/subject.js';
+import { Deliveries } from '../../../../services/monitor/src/alerting/notifications/deliveries.js';
+import { Notifier } from '../../../../services/monitor/src/alerting/notifications/notifier.js';
+import { emptyState } from '../../../../services/monitor/src/alerting/notifications/stored-state.js';
+import type { RecordKind } from '../../../../services/monitor/src/records/record-kind.js';
+import { type Notified, notificationsKind } from '../../../../services/monitor/src/records/notification-records.js';
+import { Acknowledgements } from '../../../../services/monitor/src/alerting/silences/acknowledgements.js';
+import { attachSilences, silencesOf } from '../../../../services/monitor/src/alerting/silences/findings.js';
+import { silencesKind } from '../../../../services/monitor/src/alerting/silences/record.js';
 import type { Message } from '../../rig/fleet.js';
 import { epochMs } from '../../rig/time.js';
 import type { Run } from '../scenario.js';
 import type { Frame, Inputs } from './recording.js';
-import { contextOf } from '../../../../services/features/src/core/context.fixture.js';
+import { contextOf } from '../../../../services/monitor/src/core/context.fixture.js';
 
 const tickMs = 1_000;
 /** Unchanged inputs are computed again after this time, because the grouping and the tracker also depend on the clock. */

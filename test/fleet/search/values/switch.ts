@@ -1,15 +1,15 @@
 /** All named exceptions of the logic of causes and messages, and the switch with which the search turns them off. */
-import { riskExceptions } from '../../../../services/features/src/core/causes/at-risk.js';
-import { blameExceptions } from '../../../../services/features/src/core/causes/blame.js';
-import { timeExceptions } from '../../../../services/features/src/core/causes/evidence.js';
-import { groupingExceptions } from '../../../../services/features/src/core/causes/grouping.js';
-import { harmExceptions } from '../../../../services/features/src/core/causes/harm.js';
-import { objectionExceptions } from '../../../../services/features/src/core/causes/objections.js';
-import { spreadExceptions } from '../../../../services/features/src/core/causes/spread.js';
-import * as tracker from '../../../../services/features/src/core/incidents/exceptions.js';
-import * as notifier from '../../../../services/features/src/alerting/notifications/exceptions.js';
-import type { ExceptionSwitch, NamedException } from '../../../../services/features/src/core/exceptions.js';
-import { silenceExceptions } from '../../../../services/features/src/alerting/silences/exceptions.js';
+import { riskExceptions } from '../../../../services/monitor/src/core/causes/at-risk.js';
+import { blameExceptions } from '../../../../services/monitor/src/core/causes/blame.js';
+import { timeExceptions } from '../../../../services/monitor/src/core/causes/evidence.js';
+import { groupingExceptions } from '../../../../services/monitor/src/core/causes/grouping.js';
+import { harmExceptions } from '../../../../services/monitor/src/core/causes/harm.js';
+import { objectionExceptions } from '../../../../services/monitor/src/core/causes/objections.js';
+import { spreadExceptions } from '../../../../services/monitor/src/core/causes/spread.js';
+import * as tracker from '../../../../services/monitor/src/core/incidents/exceptions.js';
+import * as notifier from '../../../../services/monitor/src/alerting/notifications/exceptions.js';
+import type { ExceptionSwitch, NamedException } from '../../../../services/monitor/src/core/exceptions.js';
+import { silenceExceptions } from '../../../../services/monitor/src/alerting/silences/exceptions.js';
 
 export const namedExceptions: readonly NamedException[] = [
   ...timeExceptions,

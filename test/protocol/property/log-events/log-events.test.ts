@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { isCommonWord } from '../../../../services/features/src/platform/foreign-text/vocabulary.js';
+import { isCommonWord } from '../../../../services/monitor/src/platform/foreign-text/vocabulary.js';
 import { repetitions } from '../../../support/repetitions.js';
 import { judgeEvent, type LogEvent, scoreEvents } from './score.js';
 

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** The report of one incident. The node has built the report, and this page only presents it. */
 import { computed, ref } from 'vue';
-import { outcomeLabels, ruleSeriesOf } from '@starling/features';
+import { outcomeLabels } from '@starling/monitor/past/reports/markdown';
+import { ruleSeriesOf } from '@starling/monitor/core/selected-series';
 import { formatCount, formatDateTime } from '../../domain/format.js';
 import { nameOf } from '../../domain/network-view.js';
 import { isOfProbes } from '../../domain/report-charts.js';

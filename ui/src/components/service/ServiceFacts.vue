@@ -2,7 +2,7 @@
 /** The present state of one service, with what it runs and what it uses. A fact that is unknown has no tile. */
 import { computed } from 'vue';
 import { decodeUnit, printable } from '@starling/contract';
-import { parseSubject } from '@starling/features';
+import { parseSubject } from '@starling/monitor/core/causes/subject';
 import { formatCount } from '../../domain/format.js';
 import { cpuText, memoryText, type ServiceRow } from '../../domain/service-rows.js';
 import SeverityIcon from '../SeverityIcon.vue';

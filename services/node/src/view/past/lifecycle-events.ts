@@ -3,7 +3,9 @@
  * same events.
  */
 import { printable, type TimelineEvent } from '@starling/contract';
-import { describeRestart, type Incident, type Restart } from '@starling/features';
+import { describeRestart } from '@starling/monitor/members/restarts/findings';
+import type { Incident } from '@starling/monitor/records/history/recap';
+import type { Restart } from '@starling/monitor/records/restarts-record';
 
 /**
  * Tolerance when matching an observed outage with the node's own record of it. That record is exact only to about a

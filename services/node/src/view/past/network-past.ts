@@ -7,14 +7,11 @@ import {
   selectMetrics,
   type TimelineEvent,
 } from '@starling/contract';
-import {
-  eventsOfIncident,
-  type Incident,
-  type LoggedIncident,
-  recordedIncidents,
-  startTypeOf,
-  withdrawalsKind,
-} from '@starling/features';
+import { eventsOfIncident, startTypeOf } from '@starling/monitor/core/incidents/events';
+import type { Incident } from '@starling/monitor/records/history/recap';
+import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
+import { recordedIncidents } from '@starling/monitor/recorded-incidents';
+import { withdrawalsKind } from '@starling/monitor/core/rules/withdrawals';
 import type { NodeId, Now } from '@starling/gossip';
 import { flatMapInSlices } from '@starling/runtime';
 import type { EventSelection, HistorySelection, TimeRange } from '../../network-reader.js';
