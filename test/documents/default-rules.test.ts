@@ -5,7 +5,7 @@ import { defaultRules, type Rules } from '../../services/monitor/src/core/rules/
 import { FailedUnits } from '../../services/monitor/src/host/consumers/failed-units.js';
 import { KillLog } from '../../services/monitor/src/host/consumers/kill-log.js';
 import { expectationKinds } from '../../services/monitor/src/host/expectations/kinds.js';
-import type { Reading } from '../../services/monitor/src/core/feature.js';
+import type { Reading } from '../../services/monitor/src/core/base/feature.js';
 import { kubeletDiskReadings } from '../../services/monitor/src/kubernetes/machines/kubelet-disk.js';
 import { sharedNameReadings } from '../../services/monitor/src/members/presence/shared-name.js';
 import { thresholdsOf } from '../../services/monitor/src/members/links/node.js';

@@ -10,6 +10,7 @@ import { silencesFeature } from './alerting/silences/node.js';
 import { graphFeature } from './core/causes/node.js';
 import { listFeatures } from './core/feature-list.js';
 import type { Findings } from './core/findings.js';
+import type { NodeServices } from './core/needs.js';
 import { policyFeature } from './core/policy/node.js';
 import { handoverFeature } from './core/replicated/handover.js';
 import { conditionsFeature } from './core/rules/node.js';
@@ -30,7 +31,7 @@ import { workloadsFeature } from './kubernetes/workloads/node.js';
 import { meshFeature } from './members/links/node.js';
 import { membershipFeature } from './members/presence/node.js';
 import { restartsFeature } from './members/restarts/node.js';
-import { revocationsFeature } from './members/revocations/node.js';
+import { reportedRevocationsFeature } from './members/revocations/reporting.js';
 import { seedsFeature } from './members/seeds/node.js';
 import { signOutsFeature } from './members/sign-outs/node.js';
 import { tracesFeature } from './members/traces/node.js';
@@ -77,7 +78,7 @@ const features = {
   requests: requestsFeature,
   resources: resourcesFeature,
   restarts: restartsFeature,
-  revocations: revocationsFeature,
+  revocations: reportedRevocationsFeature,
   seeds: seedsFeature,
   series: seriesFeature,
   signOuts: signOutsFeature,
@@ -88,7 +89,7 @@ const features = {
 };
 
 // Timers that are due together run in the order of the starts, so a moved line can shift the times in the fleet's stories.
-export const nodeFeatures = listFeatures(features, async (start, node, evaluator: Findings) => {
+export const nodeFeatures = listFeatures(features, async (start, node: NodeServices, evaluator: Findings) => {
   const { questions, nodesWithout, isRevoked, isWatched, probes, links, storage, registry, history } = node;
   const { explanations, lookForCause, blockStorage, beginLongLoop, retire, retireSelf } = node;
   const { findings, graph, problems, lastFindings, lastGraph, loggedIncidents, adoptIncidents, exceptions } =
@@ -142,7 +143,7 @@ export const nodeFeatures = listFeatures(features, async (start, node, evaluator
   await start.graph({ policy, findings, graph });
   await start.history({ storage });
   await start.jobs();
-  const { ownLongHistory } = await start.longHistory({ policy, storage });
+  const { ownLongHistory } = await start.longHistory({ customMetrics: () => policy()?.history, storage });
   await start.machines({ handOver, loggedIncidents, adoptIncidents, retire });
   await start.membership({ policy, lastFindings, problems, links, retire, retireSelf, removalOf: node.removalOf });
   await start.mesh({ rule, findings, nodesWithout, links, connections: node.connections });

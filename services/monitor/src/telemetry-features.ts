@@ -1,7 +1,7 @@
-/** The features of a node with telemetry only. This file imports no feature of the monitor (node-features.ts). */
-import type { Feature } from './core/feature.js';
+/** The features of a node with telemetry only. */
+import type { Feature } from './core/base/feature.js';
 import { listFeatures } from './core/feature-list.js';
-import type { Needs } from './core/needs.js';
+import type { Needs } from './core/base/needs.js';
 import { announceEphemeral, ephemeralSettings } from './members/presence/ephemeral.js';
 import { revocationsFeature } from './members/revocations/node.js';
 import { seedsFeature } from './members/seeds/node.js';
@@ -25,7 +25,7 @@ const features = {
 };
 
 export const telemetryFeatures = listFeatures(features, async (start, node) => {
-  const { nodesWithout, isRevoked, setRevoked, setSeeds, dependentPeers, retireSelf } = node;
+  const { nodesWithout, setRevoked, setSeeds, dependentPeers, retireSelf } = node;
   // A lapse would become a finding, which such a node does not have. The replica logs the lapse.
   const noteLapse = (): void => undefined;
   await start.ephemeral({ retireSelf });

@@ -4,7 +4,7 @@
  */
 import { isLoopback } from '@starling/monitor/platform/machine/connections';
 import { readCollectorNames } from '@starling/monitor/host/metrics/telemetry';
-import type { SettingTable } from '@starling/monitor/core/feature';
+import type { SettingTable } from '@starling/monitor/core/base/feature';
 import type { UserMetricSources } from '@starling/monitor/host/metrics/user-metrics';
 import { withoutQuery } from '@starling/monitor/host/metrics/user-sources';
 import { modeLabel, type Result } from '@starling/gossip';

@@ -3,7 +3,7 @@
  * fail or hang as a metric for the rule `state-unsaved`.
  */
 import type { BlockFile, BlockStorage } from '@starling/monitor/core/block-storage';
-import type { Reading } from '@starling/monitor/core/feature';
+import type { Reading } from '@starling/monitor/core/base/feature';
 import type { MetricDefinition } from '@starling/gossip';
 import { type Scheduler, type StoredFile, type StoredFileOptions, withDeadline } from '@starling/runtime';
 

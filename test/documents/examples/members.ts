@@ -28,7 +28,7 @@ import { withFailedRenewals } from '../../../services/monitor/src/members/presen
 import { ownExpiryFindings } from '../../../services/monitor/src/members/presence/own-expiry.js';
 import { rejectionFindings } from '../../../services/monitor/src/members/presence/rejections.js';
 import { crashLoopFindings } from '../../../services/monitor/src/members/restarts/findings.js';
-import { revokedFinding } from '../../../services/monitor/src/members/revocations/node.js';
+import { revokedFinding } from '../../../services/monitor/src/members/revocations/reporting.js';
 import { lostSendersKind } from '../../../services/monitor/src/alerting/notifications/lost-senders-record.js';
 import { notificationsKind } from '../../../services/monitor/src/records/notification-records.js';
 import { restartsKind } from '../../../services/monitor/src/records/restarts-record.js';

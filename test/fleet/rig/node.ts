@@ -8,7 +8,7 @@ import { decodeCredential, seededRandom } from '@starling/gossip';
 import type { NodeCertificates } from '@starling/network';
 import { createLog, type StoredFile, type StoredFileOptions, TimerScheduler } from '@starling/runtime';
 import { MemoryBlocks } from '../../../services/monitor/src/core/block-storage.fixture.js';
-import type { OwnNode } from '../../../services/monitor/src/core/feature.js';
+import type { OwnNode } from '../../../services/monitor/src/core/base/feature.js';
 import { routeHandlers } from '../../../services/node/src/api/api-server.js';
 import { jsonPieces } from '../../../services/node/src/api/json-body.js';
 import { clusterTagOf } from '../../../services/network/src/certificates/credential.js';

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { telemetryAt } from '../../../services/monitor/src/host/metrics/machine.fixture.js';
 import { eventually } from '../../support/eventually.js';
 import { isInstalled } from '../../support/installed.mjs';
-import type { Reading } from '../../../services/monitor/src/core/feature.js';
+import type { Reading } from '../../../services/monitor/src/core/base/feature.js';
 
 const run = (command: string, ...args: string[]) => execFileSync(command, args, { encoding: 'utf8', timeout: 10_000 });
 /** Empty if the file does not exist. Some kernels have no /proc/pressure. */

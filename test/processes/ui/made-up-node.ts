@@ -29,7 +29,7 @@ import type { NodeProof } from '../../../services/node/src/network-reader.js';
 import { gauge, rounding } from '../../../services/monitor/src/host/metrics/reading.js';
 import { keyOfSeed } from '../../support/seeded-key.js';
 import { fastMetrics, Machine } from './made-up-machine.js';
-import type { Reading } from '../../../services/monitor/src/core/feature.js';
+import type { Reading } from '../../../services/monitor/src/core/base/feature.js';
 
 /** Neighbours in this list are in different regions. */
 export const zones = ['eu-west-1a', 'us-east-2a', 'eu-west-1b', 'us-east-2b'] as const;

@@ -3,7 +3,8 @@ import { createLog, readTable, type ValidSettingValues } from '@starling/runtime
 import { MemoryHost } from '../platform/machine/memory-host.fixture.js';
 import { MemoryDirectory } from '../platform/virtual-time.fixture.js';
 import { BlindSpots } from './blind-spots.js';
-import type { FeatureContext, NoSettings, SettingTable } from './feature.js';
+import type { FeatureContext } from './feature.js';
+import type { NoSettings, SettingTable } from './base/feature.js';
 
 type Nested = 'self' | 'machine' | 'network';
 

@@ -1,6 +1,6 @@
 /** An ephemeral host, such as a laptop, publishes this record, so that the other nodes do not page when the host vanishes. */
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from './finder.js';
+import type { KnownNetwork } from './base/feature.js';
 import type { RecordKind } from '../records/record-kind.js';
 import { codecOf, field } from '../records/fields.js';
 
@@ -14,6 +14,6 @@ export const ephemeralKind: RecordKind<boolean> = {
   ...codecOf(field.boolean),
 };
 
-export function mayVanish(node: NodeId, { record }: Pick<FinderView, 'record'>): boolean {
+export function mayVanish(node: NodeId, { record }: Pick<KnownNetwork, 'record'>): boolean {
   return record(ephemeralKind, node) === true;
 }

@@ -1,8 +1,8 @@
-/** The form of a list of features, such as node-features.ts. The node starts whichever list it is given. */
+/** The form of a list of features, such as telemetry-features.ts. The node starts whichever list it is given. */
 import type { CheckInfo } from '@starling/contract';
 import type { LongRecap, LongSpan } from '../records/history/long-recap.js';
-import type { Feature, Provider, SettingTable, Started } from './feature.js';
-import type { NodeServices } from './needs.js';
+import type { FeatureContext, SettingTable, Started } from './base/feature.js';
+import type { NodeServices } from './base/needs.js';
 
 /** A feature with any settings, needs and offers. */
 export interface ListedFeature {
@@ -13,15 +13,14 @@ export interface ListedFeature {
 
 type FeatureTable = Readonly<Record<string, ListedFeature>>;
 
-/** Starts a feature with its needs, and resolves to its offers. */
-type Starter<Needed, Offers> = (...needs: unknown extends Needed ? [] : [Needed]) => Promise<Offers>;
+type NeedsOf<Feature extends ListedFeature> = Omit<Parameters<Feature['start']>[0], keyof FeatureContext>;
+type OffersOf<Feature> = Feature extends { readonly fallbacks: infer Offers } ? Offers : void;
 
-export type Starters<Features> = {
-  readonly [Name in keyof Features]: Features[Name] extends Provider<infer _Table, infer Needed, infer Offers>
-    ? Starter<Needed, Offers>
-    : Features[Name] extends Feature<infer _Table, infer Needed>
-      ? Starter<Needed, void>
-      : never;
+/** Starts a feature with its needs, and resolves to its offers. */
+type Starter<Needed, Offers> = (...needs: keyof Needed extends never ? [] : [Needed]) => Promise<Offers>;
+
+export type Starters<Features extends FeatureTable> = {
+  readonly [Name in keyof Features]: Starter<NeedsOf<Features[Name]>, OffersOf<Features[Name]>>;
 };
 
 /** The functions that the node itself takes from single features. */
@@ -32,23 +31,23 @@ export interface ListOffers {
   readonly ownLongHistory?: (span: LongSpan) => LongRecap;
 }
 
-/** `Evaluator` is what the list needs of the part of the node that runs the finders. */
-export interface FeatureList<Evaluator = unknown> {
+/** `Evaluator` is what the list needs of the part of the node that evaluates the results of its features. */
+export interface FeatureList<Evaluator = unknown, Services = NodeServices> {
   /** The features by name. The node calls their hooks in this order, whatever the order of their starts. */
   readonly features: FeatureTable;
   /** Starts each feature once. */
   readonly connect: (
     start: Readonly<Record<string, (needs?: object) => Promise<unknown>>>,
-    node: NodeServices,
+    node: Services,
     evaluator: Evaluator,
   ) => Promise<ListOffers>;
 }
 
 /** Lets the compiler check the needs and the order of the starts in `connect`. */
-export function listFeatures<Features extends FeatureTable, Evaluator = unknown>(
+export function listFeatures<Features extends FeatureTable, Evaluator = unknown, Services = NodeServices>(
   features: Features,
-  connect: (start: Starters<Features>, node: NodeServices, evaluator: Evaluator) => Promise<ListOffers>,
-): FeatureList<Evaluator> {
+  connect: (start: Starters<Features>, node: Services, evaluator: Evaluator) => Promise<ListOffers>,
+): FeatureList<Evaluator, Services> {
   return { features, connect: (start, node, evaluator) => connect(start as Starters<Features>, node, evaluator) };
 }
 

@@ -1,4 +1,4 @@
-/** Finds a node in a list of nodes. */
+/** Finds a node in a list of nodes, and tells whether a node is present. */
 import { findNodes, type NodeStatus, ProblemError } from '@starling/contract';
 import { derived } from '../records/derived.js';
 
@@ -19,4 +19,9 @@ export function findNode(nodes: readonly NodeStatus[], text: string): NodeStatus
   if (others.length === 0) return found;
   const ids = [found, ...others].map(({ id }) => id);
   throw new ProblemError('ambiguous-name', `${ids.length} nodes match. Use an id: ${ids.join(', ')}`);
+}
+
+/** Returns true unless the node has failed or left. */
+export function isPresent({ state }: Pick<NodeStatus, 'state'>): boolean {
+  return state === 'alive' || state === 'suspect';
 }

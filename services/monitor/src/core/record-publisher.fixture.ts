@@ -1,7 +1,7 @@
 /** Puts the real publisher between a feature and a test. */
 import type { RecordKind } from '../records/record-kind.js';
 import { blindSpotsKind } from './blind-spots.js';
-import type { FeatureContext } from './feature.js';
+import type { FeatureContext } from './base/feature.js';
 import { RecordPublisher } from './record-publisher.js';
 
 /** Returns a function `publish` for a feature. `receive` gets what the other nodes would read, except blind spots. */

@@ -12,7 +12,7 @@ import { isVolatileKind } from '@starling/gossip/format';
 import { priorities, type PublishOptions, type RecordKind } from '../records/record-kind.js';
 import { encodeWithin } from '../records/shrinking.js';
 import { BlindSpots, noteBlindSpot } from './blind-spots.js';
-import type { FeatureContext } from './feature.js';
+import type { FeatureContext } from './base/feature.js';
 
 export interface RecordPublisherOptions {
   /** All kinds that this node may publish. The publisher reserves places for the essential kinds. */

@@ -6,7 +6,8 @@
  * count as failed for that reason. So this node takes over their checks, and blames neither a line nor a machine.
  */
 import type { NodeStatus } from '@starling/contract';
-import { isPresent, type NetworkSnapshot } from './finder-view.js';
+import { isPresent } from '../core/find-node.js';
+import type { NetworkSnapshot } from './finder-view.js';
 
 /**
  * Hosts that were invited one after the other expire one after the other, and the first does not hear the later ones any

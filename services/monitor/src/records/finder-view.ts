@@ -30,8 +30,3 @@ export interface FinderView extends Required<NetworkSnapshot> {
    */
   readonly isReached: (unixMs: number) => boolean;
 }
-
-/** Returns true unless the node has failed or left. */
-export function isPresent({ state }: Pick<NodeStatus, 'state'>): boolean {
-  return state === 'alive' || state === 'suspect';
-}

@@ -2,6 +2,7 @@
 import type { ExceptionSwitch } from '@starling/monitor/core/exceptions';
 import type { FeatureList } from '@starling/monitor/core/feature-list';
 import type { Findings } from '@starling/monitor/core/findings';
+import type { NodeServices } from '@starling/monitor/core/needs';
 import type { Platform } from './platform.js';
 import type { NodeResources } from './resources.js';
 
@@ -10,5 +11,5 @@ export interface NodeBase extends NodeResources {
   /** Only the search for wrong answers sets this switch. Without it, all exceptions of the logic of causes apply. */
   readonly exceptions?: ExceptionSwitch;
   /** Replaces the list of features. The search wraps each feature, to record the inputs of the logic of causes. */
-  readonly features?: FeatureList<Findings>;
+  readonly features?: FeatureList<Findings, NodeServices>;
 }

@@ -1,4 +1,5 @@
-import type { Feature, NoSettings, RunningFeature } from '@starling/monitor/core/feature';
+import type { Feature, RunningFeature } from '@starling/monitor/core/feature';
+import type { NoSettings } from '@starling/monitor/core/base/feature';
 import { type FeatureList, listFeatures } from '@starling/monitor/core/feature-list';
 import type { Needs, NodeServices } from '@starling/monitor/core/needs';
 import { encodeBundleReferences, kinds } from '@starling/gossip/format';

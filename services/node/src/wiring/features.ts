@@ -1,12 +1,8 @@
 /** Starts a list of features, and passes them what happens in the node. */
 import type { RouteHandlers } from '@starling/contract';
 import { recordKinds } from '@starling/monitor/record-kind-list';
-import {
-  type FeatureContext,
-  FeatureStartError,
-  type Reading,
-  type RunningFeature,
-} from '@starling/monitor/core/feature';
+import type { FeatureContext, RunningFeature } from '@starling/monitor/core/feature';
+import { FeatureStartError, type Reading } from '@starling/monitor/core/base/feature';
 import type { FeatureList, ListedFeature, ListOffers } from '@starling/monitor/core/feature-list';
 import type { NodeServices } from '@starling/monitor/core/needs';
 import { RecordPublisher } from '@starling/monitor/core/record-publisher';
@@ -42,7 +38,7 @@ export class RunningFeatures {
 
   /** @throws StartError */
   async start<Used extends Evaluator>(
-    list: FeatureList<Used>,
+    list: FeatureList<Used, NodeServices>,
     evaluator: Used,
     base: NodeBase,
     dependencies: FeatureDependencies,

@@ -1,6 +1,6 @@
 /** Connects the collectors of the machine to the sampler. */
 import type { NodeSummary } from '@starling/contract';
-import type { Reading } from '@starling/monitor/core/feature';
+import type { Reading } from '@starling/monitor/core/base/feature';
 import { askMountHelper } from '@starling/monitor/host/metrics/mount-helper';
 import { askOwnMounts } from '@starling/monitor/host/metrics/own-mounts';
 import { openTelemetry, type Telemetry } from '@starling/monitor/host/metrics/telemetry';

@@ -37,7 +37,7 @@ import {
   unmonitoredGaps,
   wholeClusterGaps,
 } from './sources.js';
-import { isPresent } from '../../records/finder-view.js';
+import { isPresent } from '../../core/find-node.js';
 
 /** What the given machines are expected to have. */
 export interface Expected {

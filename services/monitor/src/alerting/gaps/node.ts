@@ -14,7 +14,8 @@
 import { countGaps, groupBy } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/runtime/http';
 import type { SightMemory } from '../../core/blind-spots.js';
-import type { NoSettings, Provider } from '../../core/feature.js';
+import type { NoSettings } from '../../core/base/feature.js';
+import type { Provider } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { type StateDeclaration, stored } from '../../core/state.js';
 import { Coverage, coverageHandlers, type CoverageSources } from './coverage.js';

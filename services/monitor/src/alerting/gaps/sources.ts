@@ -10,7 +10,7 @@ import {
 } from '@starling/contract';
 import { type NodeId, modeLabel, runsMonitor } from '@starling/gossip/format';
 import { blindSpotsKind, coreSubjects } from '../../core/blind-spots.js';
-import { nodeById } from '../../core/find-node.js';
+import { isPresent, nodeById } from '../../core/find-node.js';
 import type { FinderView } from '../../core/finder.js';
 import { kindOf } from '../../core/finding-kinds.js';
 import { containerStatesKind } from '../../records/container-states.js';
@@ -23,7 +23,6 @@ import { podEdgesKind } from '../../records/kubernetes/pod-edges.js';
 import { workloadCoverage, workloadsKind } from '../../records/kubernetes/workloads-record.js';
 import { senderKind } from '../../records/notification-records.js';
 import { type Gap, gapOf } from './gap.js';
-import { isPresent } from '../../records/finder-view.js';
 
 /**
  * The findings that tell of a gap themselves, by their cause. The list shows such a finding with its advice, and sends no

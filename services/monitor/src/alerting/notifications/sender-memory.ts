@@ -13,7 +13,7 @@ import { currentViewOf, type FinderView } from '../../core/finder.js';
 import { type StateDeclaration, stored } from '../../core/state.js';
 import { notificationsKind, receiversKind } from '../../records/notification-records.js';
 import { type Loss, type Losses, lostSendersKind, maxLosses, noLosses } from './lost-senders-record.js';
-import { isPresent } from '../../records/finder-view.js';
+import { isPresent } from '../../core/find-node.js';
 
 interface KnownSender {
   /** The node's id. It is empty for a sender that this node knows only from the record of another node. */

@@ -12,7 +12,8 @@
  * The node calls the grouping itself. This feature adds the declared edges and the faults of most machines, and serves the
  * graph.
  */
-import type { Feature, NoSettings } from '../feature.js';
+import type { Feature } from '../feature.js';
+import type { NoSettings } from '../base/feature.js';
 import type { Needs } from '../needs.js';
 import { finderViewOf } from '../finder.js';
 import { findNode } from '../find-node.js';

@@ -20,7 +20,8 @@ import { readOneOf, readPath, readText, setting, type ValidSettingValues } from 
 import { hasCrossed } from './ancestry.js';
 import { checkSettings, requestsPublicSites } from './check-settings.js';
 import type { FeatureContext, Provider } from '../feature.js';
-import type { Lapse, Needs } from '../needs.js';
+import type { Lapse } from '../base/needs.js';
+import type { Needs } from '../needs.js';
 import { replicate } from '../replicated/node.js';
 import { watchFile } from '../watch-file.js';
 import { DoubtWatcher, policyFindings } from './findings.js';

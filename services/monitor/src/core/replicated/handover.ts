@@ -8,8 +8,8 @@
  */
 import type { EngineEvent, NodeId } from '@starling/gossip';
 import type { Task } from '@starling/runtime';
-import type { FeatureContext, NoSettings, Provider } from '../feature.js';
-import type { Needs } from '../needs.js';
+import type { FeatureContext, NoSettings, Provider } from '../base/feature.js';
+import type { Needs } from '../base/needs.js';
 import { formatState, type Heir, parseState, type StateDeclaration } from '../state.js';
 import {
   decodePage,

@@ -1,7 +1,7 @@
 /** Replicates entries that any member may sign, such as silences and the notes on incidents. */
 import type { Replica } from '@starling/network/replicated';
-import type { FeatureContext } from '../feature.js';
-import type { Needs } from '../needs.js';
+import type { FeatureContext } from '../base/feature.js';
+import type { Needs } from '../base/needs.js';
 import type { ReplicatedKind } from './entries.js';
 import { type ReplicaOptions, replicate } from './node.js';
 import { admittedSigners } from './signers.js';

@@ -7,7 +7,7 @@ import { MemoryDirectory, VirtualTime } from '../../platform/virtual-time.fixtur
 import { type ReplicaContext, replicate } from './node.js';
 import { createSigner, hourMs, notesKind as kind } from './replicated.fixture.js';
 import { publishingTo } from '../record-publisher.fixture.js';
-import type { Lapse } from '../needs.js';
+import type { Lapse } from '../base/needs.js';
 
 let time: VirtualTime;
 /** How far the wall clocks of all nodes are ahead. */

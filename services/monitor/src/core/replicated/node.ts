@@ -8,7 +8,7 @@ import {
   type ReplicaHost,
   type ReplicaOptions as NetworkOptions,
 } from '@starling/network/replicated';
-import type { Needs } from '../needs.js';
+import type { Needs } from '../base/needs.js';
 import type { ReplicatedKind } from './entries.js';
 
 export interface ReplicaOptions extends Omit<NetworkOptions, 'keepsLapsed' | 'isMissed' | 'onKept'> {

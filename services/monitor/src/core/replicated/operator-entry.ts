@@ -3,8 +3,8 @@ import type { SeedsResponse } from '@starling/contract';
 import type { EntryRejection, operatorKeySettings } from '@starling/network/replicated';
 import type { ValidSettingValues } from '@starling/runtime';
 import { type ReplicatedEntry } from '@starling/gossip/format';
-import type { FeatureContext } from '../feature.js';
-import type { Needs } from '../needs.js';
+import type { FeatureContext } from '../base/feature.js';
+import type { Needs } from '../base/needs.js';
 import type { ReplicatedKind } from './entries.js';
 import { type ReplicaOptions, replicate } from './node.js';
 

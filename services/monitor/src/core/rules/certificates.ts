@@ -10,7 +10,7 @@ import type { MetricDefinition, Now } from '@starling/gossip';
 import type { ValidityPeriod } from '@starling/gossip/format';
 import { readText, setting } from '@starling/runtime';
 import type { Authority } from '@starling/runtime/certificates';
-import type { OwnNode, Reading } from '../feature.js';
+import type { OwnNode, Reading } from '../base/feature.js';
 import type { FileContent } from '../watch-file.js';
 import type { Explanation } from './record.js';
 

@@ -4,7 +4,7 @@
 import { groupBy } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
 import { isExplanationOf } from '../../records/earlier-texts.js';
-import type { Reading } from '../feature.js';
+import type { Reading } from '../base/feature.js';
 import { ruleOf, withoutParts, withOverflow, worstFirst } from './overflow.js';
 import type { Condition, ExplainingFacts, Explanation } from './record.js';
 import { faultMetrics, type Rule, type Rules } from './rules.js';

@@ -3,7 +3,7 @@ import { formatMetric, formatSpan, formatTimestamp, unixSecondsOf } from '@starl
 import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
 import { ClockSteps } from '../../platform/clock-steps.js';
 import { kindOf } from '../finding-kinds.js';
-import type { Reading } from '../feature.js';
+import type { Reading } from '../base/feature.js';
 import { Total } from '../increase.js';
 import { Latch } from './latch.js';
 import type { Condition, NamedFacts } from './record.js';

@@ -1,6 +1,6 @@
 /** Lets the rules evaluate the series that features hand to the recorder, such as the memory of a service. */
 import type { MetricDefinition } from '@starling/gossip';
-import type { Reading } from '../feature.js';
+import type { Reading } from '../base/feature.js';
 import type { SeriesMetric, SeriesReading } from '../series.js';
 import type { Rules } from './rules.js';
 

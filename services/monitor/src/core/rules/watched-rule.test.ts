@@ -1,7 +1,7 @@
 /** These tests follow rules from a rules file, through metric readings, to the published alerts. */
 import type { MetricDefinition } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
-import type { Reading } from '../feature.js';
+import type { Reading } from '../base/feature.js';
 import { finderViewOf, type NetworkSnapshot } from '../finder.js';
 import { ConditionMonitor, type MonitorOptions } from './condition-monitor.js';
 import { certificateReading } from './certificates.js';

@@ -2,7 +2,7 @@
 import { formatTimestamp } from '@starling/contract';
 import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
 import { isOfApplication } from '../application-source.js';
-import type { Reading } from '../feature.js';
+import type { Reading } from '../base/feature.js';
 import { writtenLabelsOf } from '../masked-labels.js';
 import { Judgement, type JudgementState } from './judgement.js';
 import type { Condition } from './record.js';

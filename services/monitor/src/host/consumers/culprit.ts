@@ -3,7 +3,7 @@
  * usage.
  */
 import { formatMetric } from '@starling/contract';
-import type { Reading } from '../../core/feature.js';
+import type { Reading } from '../../core/base/feature.js';
 import type { Resource, TopConsumers } from './record.js';
 import { parseCpuSeconds, parseMemory } from '../../platform/machine/proc.js';
 import type { Machine } from '../../platform/machine/machine.js';

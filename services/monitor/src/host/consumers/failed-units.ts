@@ -2,7 +2,7 @@
  * Reports the failed systemd units. A stop that somebody asked for and a command under `systemd-run` are no failures. Units that
  * also fail on healthy machines have a metric of their own, whose rule sends no notification.
  */
-import type { Reading } from '../../core/feature.js';
+import type { Reading } from '../../core/base/feature.js';
 import { gauge } from '../../core/series.js';
 import { endingOfUnit } from '../../platform/machine/endings.js';
 import type { Systemd, UnitProperties, Units } from '../../platform/machine/systemd.js';

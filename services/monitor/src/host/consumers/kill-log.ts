@@ -3,7 +3,7 @@
  * separately.
  */
 import type { MetricDefinition } from '@starling/gossip';
-import type { Reading } from '../../core/feature.js';
+import type { Reading } from '../../core/base/feature.js';
 import { formatLimit } from '../../platform/machine/unit-results.js';
 import type { Kill } from './oom-kills.js';
 import type { ExplainingFacts } from '../../core/rules/record.js';

@@ -1,6 +1,6 @@
 /** Measures which workloads use the most CPU, memory and I/O, counts OOM kills, and words the results for alerts. */
 import type { Now } from '@starling/gossip';
-import type { Reading } from '../../core/feature.js';
+import type { Reading } from '../../core/base/feature.js';
 import { describeCulprit, type MachineUsage, UsageMeter } from './culprit.js';
 import { MemoryGrowth } from './growth.js';
 import { KillLog } from './kill-log.js';

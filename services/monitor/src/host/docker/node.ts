@@ -12,7 +12,8 @@
  * Without that setting, the node only says that containers run, so that the scope line can say what is missing.
  */
 import type { Task } from '@starling/runtime';
-import type { Feature, FeatureContext, Reading, RunningFeature } from '../../core/feature.js';
+import type { Feature, FeatureContext, RunningFeature } from '../../core/feature.js';
+import type { Reading } from '../../core/base/feature.js';
 import { type ContainerStates, containerStatesKind } from '../../records/container-states.js';
 import type { ContainerRun } from '../../platform/machine/container-runs.js';
 import { orUnknown } from '../../platform/machine/errors.js';

@@ -5,7 +5,7 @@ import { kindOf } from '../../core/finding-kinds.js';
 import { ConditionMonitor } from '../../core/rules/condition-monitor.js';
 import { ruleOf } from '../../core/rules/overflow.js';
 import { defaultRules } from '../../core/rules/rules.js';
-import type { Reading } from '../../core/feature.js';
+import type { Reading } from '../../core/base/feature.js';
 import type { DnsResult } from '../../platform/probes/dns.js';
 import type { Machine } from '../../platform/machine/machine.js';
 import { MemoryHost, systemError } from '../../platform/machine/memory-host.fixture.js';

@@ -4,7 +4,7 @@
  */
 import { metricId, type MetricDefinition } from '@starling/gossip';
 import { ifUnread } from '../../platform/machine/errors.js';
-import type { Reading } from '../../core/feature.js';
+import type { Reading } from '../../core/base/feature.js';
 import { gauge } from '../../core/series.js';
 import { isContainerRuntime } from '../../platform/machine/port-owners.js';
 import { publicUnitName } from '../../platform/machine/unit-names.js';

@@ -5,7 +5,7 @@
  * volume of the device mapper. Everything on top of a stalled disk stalls too, so only the lowest device is reported.
  */
 import { type MetricDefinition, truncateText } from '@starling/gossip/format';
-import type { Reading } from '../../core/feature.js';
+import type { Reading } from '../../core/base/feature.js';
 import { orUnknown } from '../../platform/machine/errors.js';
 import { fieldOf, type Files } from '../../platform/machine/files.js';
 import { type Mount, parseMounts } from '../../platform/machine/mount-table.js';

@@ -1,5 +1,5 @@
 /** Finds which network interface causes the errors in `system.network.errors`, a metric that sums all interfaces. */
-import type { Reading } from '../../core/feature.js';
+import type { Reading } from '../../core/base/feature.js';
 import { parseInterfaces } from '../../platform/machine/proc.js';
 
 /**

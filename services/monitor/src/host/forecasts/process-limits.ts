@@ -5,7 +5,7 @@ import { formatCount } from '@starling/contract';
 import type { Machine } from '../../platform/machine/machine.js';
 import { orUnknown } from '../../platform/machine/errors.js';
 import { hierarchyOf, type Workload } from '../../platform/machine/workloads.js';
-import type { Reading } from '../../core/feature.js';
+import type { Reading } from '../../core/base/feature.js';
 
 interface Usage {
   readonly name: string;

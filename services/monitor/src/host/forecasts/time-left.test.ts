@@ -3,7 +3,7 @@ import { formatState, parseState } from '../../core/state.js';
 import { ConditionMonitor } from '../../core/rules/condition-monitor.js';
 import { defaultRules } from '../../core/rules/rules.js';
 import { MemoryGrowth } from '../consumers/growth.js';
-import type { Reading } from '../../core/feature.js';
+import type { Reading } from '../../core/base/feature.js';
 import { InterfaceErrors } from './interface-errors.js';
 import { onMonotonicClock, onWallClock, peaksFile } from './stored-peaks.js';
 import { TimeLeft } from './time-left.js';

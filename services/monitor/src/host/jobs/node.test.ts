@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { ConditionMonitor } from '../../core/rules/condition-monitor.js';
 import { defaultRules } from '../../core/rules/rules.js';
-import type { Reading } from '../../core/feature.js';
+import type { Reading } from '../../core/base/feature.js';
 import { contextOf } from '../../core/context.fixture.js';
 import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
 import { jobsFeature } from './node.js';

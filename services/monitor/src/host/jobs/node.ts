@@ -8,7 +8,8 @@
  *     db-1: The job backup did not finish: its run from 2027-01-11 03:00 UTC was killed
  */
 import { formatTimestamp } from '@starling/contract';
-import type { Feature, Reading } from '../../core/feature.js';
+import type { Feature } from '../../core/feature.js';
+import type { Reading } from '../../core/base/feature.js';
 import { isAbsence, orUnknown, ReadError } from '../../platform/machine/errors.js';
 import { SustainedSet } from '../../platform/sustained.js';
 import { type Liveness, livenessOf, openRunMetric, type ProcFiles } from '../../records/job-runs.js';

@@ -11,7 +11,7 @@ import { startSystemTimer } from '../../../../network/src/clock.js';
 import type { RankedReading } from './reading.js';
 import { selectSeries } from './selection.js';
 import { openTelemetry, type Telemetry, type TelemetryOptions } from './telemetry.js';
-import type { Reading } from '../../core/feature.js';
+import type { Reading } from '../../core/base/feature.js';
 
 /**
  * Reads the real files below `root`, in real or mocked time. The control group of this process is read below `ownRoot`.

@@ -1,5 +1,5 @@
 /** What a collector returns: definition and value together, so that devices may come and go. */
-import type { Reading } from '../../core/feature.js';
+import type { Reading } from '../../core/base/feature.js';
 import type { MetricDefinition } from '@starling/gossip';
 
 /**

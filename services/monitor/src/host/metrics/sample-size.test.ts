@@ -10,7 +10,7 @@ import {
 } from '@starling/gossip';
 import { expect, it, onTestFinished } from 'vitest';
 import { Machine, publishedOf, telemetryAt } from './machine.fixture.js';
-import type { Reading } from '../../core/feature.js';
+import type { Reading } from '../../core/base/feature.js';
 
 /** A machine with one disk and one network card that has been busy for a year. */
 function createBusyMachine(): Machine {

@@ -2,7 +2,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { toHex } from '@starling/gossip/format';
 import type { Task } from '@starling/runtime';
-import type { FeatureContext, Reading } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature.js';
+import type { Reading } from '../../core/base/feature.js';
 import { emptyStrip } from '../../platform/probes/strip.js';
 import type { State } from '../../core/state.js';
 import { OwnDelay, type ServiceTimeOf } from '../../core/verdicts/own-delay.js';

@@ -11,7 +11,8 @@
  */
 import { readDuration, setting } from '@starling/runtime';
 import { containerSettings, daemonSetSettings } from '../../platform/kubernetes/settings.js';
-import { type Feature, FeatureStartError, type Reading, type RunningFeature } from '../../core/feature.js';
+import type { Feature, RunningFeature } from '../../core/feature.js';
+import { FeatureStartError, type Reading } from '../../core/base/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { kubeletGraph, machineFindings, reviewAbsences } from './findings.js';
 import { handOverIncidents } from './incident-handover.js';

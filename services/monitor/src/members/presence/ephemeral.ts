@@ -1,8 +1,8 @@
 /** Tells the other nodes that this machine comes and goes. A node with telemetry only does so too. */
 import { readBoolean, setting } from '@starling/runtime';
 import { ephemeralKind } from '../../core/ephemeral.js';
-import type { FeatureContext } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { FeatureContext } from '../../core/base/feature.js';
+import type { Needs } from '../../core/base/needs.js';
 
 export const ephemeralSettings = {
   isEphemeral: setting(

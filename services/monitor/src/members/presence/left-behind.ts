@@ -8,7 +8,7 @@
  */
 import { type Finding, groupBy, isExpected, type NodeStatus, printable } from '@starling/contract';
 import { ephemeralKind } from '../../core/ephemeral.js';
-import type { KnownNetwork } from '../../core/feature.js';
+import type { KnownNetwork } from '../../core/base/feature.js';
 import { completeFinding, type FinderView } from '../../core/finder.js';
 import type { NodeServices } from '../../core/needs.js';
 import { withQuietIf } from '../../core/quiet.js';

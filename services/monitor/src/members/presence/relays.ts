@@ -9,7 +9,7 @@
 import { type Finding, type NodeStatus, placesOf } from '@starling/contract';
 import type { EngineEvent, NodeId } from '@starling/gossip';
 import { type GraphPart, type Need, placeSubjectOf, type Subject, subjectId } from '../../core/causes/subject.js';
-import type { KnownNetwork } from '../../core/feature.js';
+import type { KnownNetwork } from '../../core/base/feature.js';
 import { nodeById } from '../../core/find-node.js';
 import { isAbsence } from '../../core/finding-kinds.js';
 import type { FinderView, FindingDraft } from '../../core/finder.js';

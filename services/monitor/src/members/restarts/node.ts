@@ -10,7 +10,8 @@
  */
 import type { Finding } from '@starling/contract';
 import { isAbsence } from '../../core/finding-kinds.js';
-import type { NoSettings, Provider } from '../../core/feature.js';
+import type { NoSettings } from '../../core/base/feature.js';
+import type { Provider } from '../../core/feature.js';
 import { crashLoopFindings, withReasonOfReturn } from './findings.js';
 import { restartsKind } from '../../records/restarts-record.js';
 import { beginRun, type Boot, bootToleranceMs, runLogFile } from './run-log.js';

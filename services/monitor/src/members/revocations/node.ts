@@ -8,7 +8,7 @@
  * Each node publishes a hash of the revocations that it applies. The API compares these hashes, and so can report which
  * nodes have not applied a revocation yet.
  */
-import { inState, listOf, ProblemError, type RevocationsResponse } from '@starling/contract';
+import { listOf, ProblemError, type RevocationsResponse } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
 import {
   digestOfRevocations,
@@ -17,14 +17,12 @@ import {
   operatorKeySettings,
 } from '@starling/network/replicated';
 import type { ValidSettingValues } from '@starling/runtime';
-import type { Feature, FeatureContext } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
-import type { FindingDraft } from '../../core/finder.js';
+import type { Feature, FeatureContext } from '../../core/base/feature.js';
+import type { Needs } from '../../core/base/needs.js';
 import { replicate } from '../../core/replicated/node.js';
 import { revocationsAppliedKind, revocationsIn, revocationsKind } from './record.js';
-import { quietIf } from '../../core/quiet.js';
 
-type OwnNeeds = Needs<'noteLapse' | 'isRevoked' | 'setRevoked'>;
+type OwnNeeds = Needs<'noteLapse' | 'setRevoked'>;
 type Context = FeatureContext<ValidSettingValues<typeof operatorKeySettings>> & OwnNeeds;
 
 const rejectionTexts: Partial<Record<EntryRejection, string>> = {
@@ -52,7 +50,6 @@ export const revocationsFeature: Feature<typeof operatorKeySettings, OwnNeeds> =
     });
     apply(replica.entries());
     return {
-      findings: () => (context.isRevoked(self.id) ? [revokedFinding(self.id, self.name)] : []),
       handlers: {
         listRevocations: () => describe(context, replica.entries()),
         addRevocations: async ({ query }) => {
@@ -89,27 +86,5 @@ function describe({ self, network }: Context, entries: readonly ReplicatedEntry[
     entries: Buffer.from(revocationsKind.encode(entries)).toString('base64url'),
     appliedBy: members.length - pending.length,
     pending,
-  };
-}
-
-/**
- * Returns the finding that this node is revoked. It sends no notification, since the operator who revoked the node
- * already knows.
- */
-export function revokedFinding(self: string, name: string): FindingDraft {
-  return {
-    subject: self,
-    cause: 'revoked',
-    severity: 'critical',
-    phrases: ['is revoked', 'are revoked'],
-    text: 'revoked: no other node accepts it. To return, it needs "starling leave" and a new invitation',
-    statement: {
-      subject: `Starling on ${name}`,
-      ...inState('revoked'),
-      detail: 'no other node accepts it',
-      remark: 'to return, it must leave, and join with a new invitation',
-      end: 'is no longer revoked',
-    },
-    ...quietIf({ revoked: true }),
   };
 }

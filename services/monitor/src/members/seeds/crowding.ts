@@ -1,7 +1,7 @@
 /** Lets `starling doctor` advise another seed before this node has to turn away hosts behind routers (PROTOCOL 6.18). */
 import { limits } from '@starling/gossip';
 import { noteBlindSpot } from '../../core/blind-spots.js';
-import type { Needs } from '../../core/needs.js';
+import type { Needs } from '../../core/base/needs.js';
 
 /** The advice comes while about a tenth of the room is left. */
 const maxUncrowdedPeers = 200;

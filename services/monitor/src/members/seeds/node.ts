@@ -11,8 +11,8 @@
 import { ProblemError, type SeedsResponse } from '@starling/contract';
 import { type ReplicatedEntry, seedListIn } from '@starling/gossip/format';
 import { operatorKeySettings } from '@starling/network/replicated';
-import type { Feature } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { Feature } from '../../core/base/feature.js';
+import type { Needs } from '../../core/base/needs.js';
 import { replicateOperatorEntry } from '../../core/replicated/operator-entry.js';
 import { seedsKind } from '../../core/seed-list.js';
 import { noteCrowding } from './crowding.js';

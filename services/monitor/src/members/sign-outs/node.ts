@@ -9,8 +9,8 @@
  * tab, and both pods still reject a copy of the cookie after they were replaced.
  */
 import { ProblemError, rejectRequest, type SignOutsResponse } from '@starling/contract';
-import type { Feature, NoSettings } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { Feature, NoSettings } from '../../core/base/feature.js';
+import type { Needs } from '../../core/base/needs.js';
 import { majorityClockOf } from '../../core/replicated/member-entries.js';
 import { replicate } from '../../core/replicated/node.js';
 import { signOutsKind } from './record.js';

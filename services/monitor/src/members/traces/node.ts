@@ -13,8 +13,8 @@
 import { compareNames, type TraceResponse } from '@starling/contract';
 import type { EngineEvent, NodeId } from '@starling/gossip';
 import { readBoolean, setting, type ValidSettingValues } from '@starling/runtime';
-import type { Feature, FeatureContext } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { Feature, FeatureContext } from '../../core/base/feature.js';
+import type { Needs } from '../../core/base/needs.js';
 import { findNode } from '../../core/find-node.js';
 import { prefixOf, traceKind, traceNumbers, type TraceStep } from './record.js';
 import { isReporter, maxReporters, traceIntervalMs } from './sample.js';

@@ -5,7 +5,7 @@
 import { baseOf, type IncrementBase, incrementKind, makeIncrement, maxIncrementSteps } from './increment.js';
 import { recapDetailKind, recapDetailOf } from '../../records/history/recap-detail.js';
 import { encodeRecap, type Recap, recapKind, recapSteps } from '../../records/history/recap.js';
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/base/feature.js';
 
 /** The history traffic budget in bytes per second: for one node, and for all nodes together. */
 const budget = { node: 14.5, network: 5_600 } as const;

@@ -1,7 +1,7 @@
 /** Runs the history of a node in virtual time, with files in memory. */
 import type { MetricDefinition } from '@starling/gossip';
 import type { StoredFile } from '@starling/runtime';
-import type { Reading } from '../../core/feature.js';
+import type { Reading } from '../../core/base/feature.js';
 import { SeriesRecorder } from '../../core/series-recorder.js';
 import { type History, type HistoryOptions, openHistory } from './history.js';
 import { continueRecap, incrementKind } from './increment.js';

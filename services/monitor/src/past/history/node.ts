@@ -11,8 +11,8 @@
  * For example, if db-1 dies at night, a node that joins in the morning can still draw db-1's last hours.
  */
 import { conditionsKind } from '../../core/rules/record.js';
-import type { Feature, NoSettings } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { Feature, NoSettings } from '../../core/base/feature.js';
+import type { Needs } from '../../core/base/needs.js';
 import { openHistory } from './history.js';
 
 export const historyFile = { name: 'history', maxBytes: 32_768, content: 'history of this machine' } as const;

@@ -14,7 +14,8 @@
  */
 import { parseIncidentId, ProblemError } from '@starling/contract';
 import { findIncident, type LoggedIncident } from '../../core/incidents/incident.js';
-import type { Feature, FeatureContext, NoSettings } from '../../core/feature.js';
+import type { Feature, FeatureContext } from '../../core/feature.js';
+import type { NoSettings } from '../../core/base/feature.js';
 import type { Needs } from '../../core/needs.js';
 import type { ChartSources } from './charts.js';
 import { finderViewOf } from '../../core/finder.js';

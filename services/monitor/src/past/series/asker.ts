@@ -1,7 +1,7 @@
 /** Sends a question to machines through the gossip engine, and collects the payloads of their answers. */
 import { type EngineEvent, equalBytes, type NodeId } from '@starling/gossip';
 import { withDeadline } from '@starling/runtime';
-import type { Needs } from '../../core/needs.js';
+import type { Needs } from '../../core/base/needs.js';
 import type { OwnAnswers } from './own-answers.js';
 import { encodeQuestion, encodeRefusal, type SeriesQuestion } from './payloads.js';
 import { ReaderTurns } from './reader-turns.js';

@@ -1,8 +1,7 @@
 /** Decides which machines a question goes to, and names the machines that cannot answer. */
 import { groupBy, type NodeStatus, qualifiedNameOf } from '@starling/contract';
 import { limits, type NodeId, runsMonitor } from '@starling/gossip';
-import { findNode } from '../../core/find-node.js';
-import { isPresent } from '../../records/finder-view.js';
+import { findNode, isPresent } from '../../core/find-node.js';
 
 export interface Audience {
   /** The running machines that can answer, sorted by id. This node is among them, unless the request leaves it out. */

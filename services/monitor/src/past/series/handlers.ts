@@ -8,8 +8,8 @@ import {
 } from '@starling/contract';
 import { limits, type NodeId, protocolCapabilities } from '@starling/gossip';
 import { forEachInSlices } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { FeatureContext } from '../../core/base/feature.js';
+import type { Needs } from '../../core/base/needs.js';
 import type { Asker, AskOptions } from './asker.js';
 import { type Audience, audienceOf } from './audience.js';
 import { incompleteSpansOf, type Lack, lackOfSteps } from './incomplete.js';

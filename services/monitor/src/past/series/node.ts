@@ -13,8 +13,8 @@ import { ageSuffix, formatCount, isTimestamp, unixSecondsOf } from '@starling/co
 import { metricId, type Result } from '@starling/gossip';
 import { setting } from '@starling/runtime';
 import { noteBlindSpot } from '../../core/blind-spots.js';
-import type { FeatureContext, Provider } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { FeatureContext, Provider } from '../../core/base/feature.js';
+import type { Needs } from '../../core/base/needs.js';
 import { decodePageQuestion } from '../../core/replicated/handover-payloads.js';
 import type { RecordedValue, StoredSeries } from '../../core/series.js';
 import { consumerSettings } from '../../platform/machine/settings.js';

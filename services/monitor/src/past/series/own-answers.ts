@@ -2,7 +2,7 @@
 import { combinationOf } from '@starling/contract';
 import { BoundedMap, limits, type NodeId, TokenBucket } from '@starling/gossip';
 import type { Scheduler } from '@starling/runtime';
-import type { Needs } from '../../core/needs.js';
+import type { Needs } from '../../core/base/needs.js';
 import { lackingStepsOf } from './incomplete.js';
 import { type Labels, matchesFilter } from './label-filter.js';
 import { commonestUnit, hashOfName, largestFirst, lineNameOf, LineTotals } from './lines.js';

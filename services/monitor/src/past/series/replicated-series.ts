@@ -4,8 +4,8 @@
  */
 import { isTimestamp } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import type { FeatureContext } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { FeatureContext } from '../../core/base/feature.js';
+import type { Needs } from '../../core/base/needs.js';
 import { type Labels, matchesFilter, readFilter, splitMetricId } from './label-filter.js';
 import { LineTotals, lineNameOf } from './lines.js';
 import type { ValuesAnswer, ValuesQuestion } from './payloads.js';

@@ -21,7 +21,8 @@ import { readOneOf, readPath, setting, type ValidSettingValues } from '@starling
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import type { ProbeResult, Probes } from '../../platform/probes/probes.js';
 import { policyStatusKind } from '../../core/policy/record.js';
-import { type FeatureContext, FeatureStartError, type Provider, type Reading } from '../../core/feature.js';
+import type { FeatureContext, Provider } from '../../core/feature.js';
+import { FeatureStartError, type Reading } from '../../core/base/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { openEntranceSource, sourceSettings } from '../entrances/node.js';
 import type { SuccessesOf } from '../entrances/dead-ends.js';

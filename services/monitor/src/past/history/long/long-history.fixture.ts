@@ -1,6 +1,6 @@
 /** Runs a machine's month and year of history in virtual time, with its file in memory. */
 import type { MetricDefinition } from '@starling/gossip';
-import type { Reading } from '../../../core/feature.js';
+import type { Reading } from '../../../core/base/feature.js';
 import { SeriesRecorder } from '../../../core/series-recorder.js';
 import { MemoryFile } from '../history.fixture.js';
 import { LongHistory } from './long-history.js';

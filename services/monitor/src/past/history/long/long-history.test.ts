@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { Reading } from '../../../core/feature.js';
+import type { Reading } from '../../../core/base/feature.js';
 import { gaugeNamed } from '../history.fixture.js';
 import { dayMs, hourMs, VirtualMachine } from './long-history.fixture.js';
 import { type LongHistory, parseLongHistory } from './long-history.js';

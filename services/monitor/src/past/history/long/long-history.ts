@@ -2,7 +2,7 @@
 import { hourMs } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import type { StoredFile } from '@starling/runtime';
-import type { FeatureContext } from '../../../core/feature.js';
+import type { FeatureContext } from '../../../core/base/feature.js';
 import type { MeasuredValue } from '../../../core/series.js';
 import { parseFile, serializeHistory } from '../history-store.js';
 import { LongRecorder } from './long-recorder.js';

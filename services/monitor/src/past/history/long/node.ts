@@ -9,8 +9,8 @@
  *     starling history db-1 --since 1y --csv
  */
 import { limits, type NodeId } from '@starling/gossip';
-import type { NoSettings, Provider } from '../../../core/feature.js';
-import type { Needs } from '../../../core/needs.js';
+import type { NoSettings, Provider } from '../../../core/base/feature.js';
+import type { Needs } from '../../../core/base/needs.js';
 import type { ListOffers } from '../../../core/feature-list.js';
 import { sitesSource } from '../../../core/series.js';
 import { LongHistory, longHistoryFile } from './long-history.js';
@@ -18,11 +18,12 @@ import { longKinds, type LongSpan, longSpans } from '../../../records/history/lo
 
 const noCustomMetrics: readonly string[] = [];
 
-export const longHistoryFeature: Provider<
-  NoSettings,
-  Needs<'policy' | 'storage'>,
-  Required<Pick<ListOffers, 'ownLongHistory'>>
-> = {
+interface OwnNeeds extends Needs<'storage'> {
+  /** Returns the users' metrics that the long history keeps beside the main metrics, if anybody has chosen some. */
+  readonly customMetrics: () => readonly string[] | undefined;
+}
+
+export const longHistoryFeature: Provider<NoSettings, OwnNeeds, Required<Pick<ListOffers, 'ownLongHistory'>>> = {
   fallbacks: { ownLongHistory: (span) => ({ endMs: 0, stepMs: longSpans[span].stepMs, series: [] }) },
   start: async (context) => {
     const { self, network, publish, storage, clock } = context;
@@ -57,7 +58,7 @@ export const longHistoryFeature: Provider<
       onRecorded: (values) => {
         if (awaitedSpans.size > 0) continuePredecessor();
         const selected = values.filter(({ source }) => source !== sitesSource);
-        history.record(selected, context.policy()?.history ?? noCustomMetrics);
+        history.record(selected, context.customMetrics() ?? noCustomMetrics);
       },
       stop: () => history.save(),
     };
