@@ -1,5 +1,5 @@
-import { openMachine } from '../../services/monitor/dist/platform/machine/machine.js';
-import { openSystemHost } from '../../services/monitor/dist/platform/machine/system-host.js';
+import { openMachine } from '../../services/telemetry/dist/machine/machine.js';
+import { openSystemHost } from '../../services/telemetry/dist/machine/system-host.js';
 import { TimerScheduler } from '@starling/runtime';
 import { startSystemTimer, systemClock as clock } from '../../services/network/dist/clock.js';
 

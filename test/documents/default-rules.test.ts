@@ -5,13 +5,13 @@ import { defaultRules, type Rules } from '../../services/monitor/src/core/rules/
 import { FailedUnits } from '../../services/monitor/src/host/consumers/failed-units.js';
 import { KillLog } from '../../services/monitor/src/host/consumers/kill-log.js';
 import { expectationKinds } from '../../services/monitor/src/host/expectations/kinds.js';
-import type { Reading } from '../../services/monitor/src/core/base/feature.js';
+import type { Reading } from '../../services/telemetry/src/feature/feature.js';
 import { kubeletDiskReadings } from '../../services/monitor/src/kubernetes/machines/kubelet-disk.js';
 import { sharedNameReadings } from '../../services/monitor/src/members/presence/shared-name.js';
 import { thresholdsOf } from '../../services/monitor/src/members/links/node.js';
 import { readingOfSink } from '../../services/monitor/src/alerting/notifications/node.js';
 import { resourceKinds } from '../../services/monitor/src/host/forecasts/kinds.js';
-import { Machine, telemetryAt } from '../../services/monitor/src/host/metrics/machine.fixture.js';
+import { Machine, telemetryAt } from '../../services/telemetry/src/measuring/machine.fixture.js';
 
 const rules = Object.entries(defaultRules as Rules);
 const linkRules = rules.filter(([, { metric }]) => metric.startsWith('starling.link.'));

@@ -1,7 +1,7 @@
 /** Generates docs/reference/machine-metrics.md from the names in the collectors. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { collectors } from '../../services/monitor/src/host/metrics/telemetry.js';
+import { collectors } from '../../services/telemetry/src/measuring/telemetry.js';
 import { code, page, table } from './markdown.js';
 
 const folder = join(import.meta.dirname, '..', '..', 'services', 'monitor', 'src', 'host', 'metrics');

@@ -1,6 +1,6 @@
 /** The generator of docs/reference/machine-metrics.md finds every metric, and has a meaning for it. */
 import { expect, it } from 'vitest';
-import { telemetryAt } from '../../services/monitor/src/host/metrics/machine.fixture.js';
+import { telemetryAt } from '../../services/telemetry/src/measuring/machine.fixture.js';
 import { machineMetricNames, meanings } from './machine-metrics.js';
 
 it('the reference lists every metric of this machine', async () => {

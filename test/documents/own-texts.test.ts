@@ -57,7 +57,7 @@ describe.each([
     pattern: /(?:\/\^[(?:]*|(?:startsWith|includes)\(')(?:closed by the other side|refused here|certificate refused)/,
     examples: ['/^closed by the other side: revoked/', "reason.startsWith('refused here')"],
     harmless: 'return `closed by the other side: ${code}`;',
-    decoders: ['services/monitor/src/members/presence/refusals.ts'],
+    decoders: ['services/telemetry/src/members/refusals.ts'],
   },
 ])('the search for code that takes apart $what', ({ pattern, examples, harmless, decoders }) => {
   it('finds the usual ways, and accepts code that writes a text', () => {

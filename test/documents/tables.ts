@@ -17,7 +17,7 @@ import {
   createGatewayMetrics,
   type GatewayMetricsSources as GatewaySources,
 } from '../../services/gateway/src/metrics.js';
-import { ignoredOptionMetric, jobMetrics } from '../../services/monitor/src/records/job-runs.js';
+import { ignoredOptionMetric, jobMetrics } from '../../services/telemetry/src/measuring/job-runs.js';
 import { addGapMetrics } from '../../services/monitor/src/alerting/gaps/node.js';
 import { addServiceMetrics } from '../../services/monitor/src/host/consumers/service-series.js';
 import { addCheckMetrics } from '../../services/monitor/src/traffic/checks/report.js';

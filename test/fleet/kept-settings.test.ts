@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { type ReplicatedEntry, signEntry } from '@starling/gossip/format';
 import { packSuccessor, policyEntryKey, policyKind } from '@starling/monitor/policy';
-import { encodeRevocations, revocationsKind } from '../../services/monitor/src/members/revocations/record.js';
+import { encodeRevocations, revocationsKind } from '../../services/telemetry/src/members/revocations/record.js';
 import { cluster } from '../protocol/simulator/src/toy-crypto.js';
 import { runCommand } from './rig/command-line.js';
 import { Fleet } from './rig/fleet.js';

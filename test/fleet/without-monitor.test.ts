@@ -1,9 +1,9 @@
 /** A node with telemetry only and a program that embeds the network, among full nodes. */
-import { incrementKind } from '@starling/monitor/past/history/increment';
-import { seedListCodec, seedsEntryKey, seedsKind } from '@starling/monitor/core/seed-list';
+import { incrementKind } from '@starling/telemetry/history/increment';
+import { seedListCodec, seedsEntryKey, seedsKind } from '@starling/telemetry/members/seeds/record';
 import { signEntry } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
-import { encodeRevocations, revocationsKind } from '../../services/monitor/src/members/revocations/record.js';
+import { encodeRevocations, revocationsKind } from '../../services/telemetry/src/members/revocations/record.js';
 import { cluster } from '../protocol/simulator/src/toy-crypto.js';
 import { sumOfMetric } from '../support/exposition.js';
 import { runCommand } from './rig/command-line.js';

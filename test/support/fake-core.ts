@@ -13,8 +13,8 @@ import {
   encodeTrust,
   kinds,
 } from '@starling/gossip';
-import { type Condition, conditionsKind, encodeConditions } from '@starling/monitor/core/rules/record';
-import { encodeRecap, recapKind, type Recap } from '@starling/monitor/records/history/recap';
+import { type Condition, conditionsKind, encodeConditions } from '@starling/telemetry/records/conditions';
+import { encodeRecap, recapKind, type Recap } from '@starling/telemetry/history/format/recap';
 
 export interface MergedRecords {
   readonly origin: NodeId;

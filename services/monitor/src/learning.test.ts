@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { Attempts } from './core/verdicts/attempts.js';
 import { DelayWindow } from './members/links/delay-window.js';
-import { MemoryHost } from './platform/machine/memory-host.fixture.js';
+import { MemoryHost } from '../../telemetry/src/machine/memory-host.fixture.js';
 import { Surge } from './traffic/dependencies/counters.js';
 import { EntrancePast } from './traffic/entrances/entrance-past.js';
 import { LogJudge } from './traffic/examination/log-judge.js';

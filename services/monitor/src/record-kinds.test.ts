@@ -3,12 +3,12 @@ import { submissionLimits } from '@starling/gossip';
 import { kinds } from '@starling/gossip/format';
 import { describe, expect, it } from 'vitest';
 import { rulesKind } from './core/rules/rules-record.js';
-import { type Condition, conditionsKind } from './core/rules/record.js';
+import { type Condition, conditionsKind } from '@starling/telemetry/records/conditions';
 import { notificationsKind } from './records/notification-records.js';
-import { recapKind } from './records/history/recap.js';
+import { recapKind } from '@starling/telemetry/history/format/recap';
 import { recordKinds } from './record-kind-list.js';
 import { entrancesKind } from './records/entrances/record.js';
-import { encodeWithin } from './records/shrinking.js';
+import { encodeWithin } from '@starling/telemetry/records/shrinking';
 
 const extendedKinds = [
   'blind-spots',

@@ -4,7 +4,7 @@ import { isAbsence } from './core/finding-kinds.js';
 import { ruleOf } from './core/rules/overflow.js';
 import { type PublishedWithdrawal, withdrawalOf } from './core/rules/withdrawals.js';
 import { completeFinding, type FindingDraft } from './core/finder.js';
-import type { Incident } from './records/history/recap.js';
+import type { Incident } from '@starling/telemetry/history/format/recap';
 import {
   defaultShutdownGraceMs,
   shutdownText,

@@ -1,8 +1,8 @@
 /** The order in which the parts of a node start. They stop in the opposite order. `wiring/` connects each part. */
 import { readFileSync } from 'node:fs';
-import { openMachine } from '@starling/monitor/platform/machine/machine';
-import { openSystemHost } from '@starling/monitor/platform/machine/system-host';
-import { withOwnAddress } from '@starling/monitor/platform/machine/own-address';
+import { openMachine } from '@starling/telemetry/machine/machine';
+import { openSystemHost } from '@starling/telemetry/machine/system-host';
+import { withOwnAddress } from '@starling/telemetry/machine/own-address';
 import { formatHostPort } from '@starling/runtime';
 import {
   createRandom,

@@ -1,5 +1,5 @@
 import { headlineOf } from '@starling/contract';
-import { type Condition, conditionsKind } from '@starling/monitor/core/rules/record';
+import { type Condition, conditionsKind } from '@starling/telemetry/records/conditions';
 import type { Finder } from '@starling/monitor/core/finder';
 import type { Findings } from '@starling/monitor/core/findings';
 import { beforeEach, expect, it } from 'vitest';

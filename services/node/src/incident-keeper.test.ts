@@ -5,7 +5,7 @@ import { contractError } from '../../../test/support/contract-check.js';
 import { createView, findingsOfView, other } from '../../../test/support/network-view.js';
 import { historyHandlers, nodesAt } from './api/history-handlers.js';
 import { incidentHandlers } from './api/incident-handlers.js';
-import { VirtualTime } from '../../monitor/src/platform/virtual-time.fixture.js';
+import { VirtualTime } from '../../telemetry/src/feature/virtual-time.fixture.js';
 import { IncidentKeeper } from './incident-keeper.js';
 
 /** The finding of the example in docs/develop/extending.md. Its feature knows nothing of incidents. */

@@ -1,7 +1,7 @@
 import type { RunningFeature } from '@starling/monitor/core/feature';
 import { expect, it, vi } from 'vitest';
 import { createView, findingsOfView, other, self } from '../../../test/support/network-view.js';
-import { MemoryDirectory, VirtualTime } from '../../monitor/src/platform/virtual-time.fixture.js';
+import { MemoryDirectory, VirtualTime } from '../../telemetry/src/feature/virtual-time.fixture.js';
 import { featureFailureMs, type IsolatedParts, startIsolated } from './isolated-feature.js';
 
 async function run(feature: RunningFeature & { offers?: object }, fallbacks?: object) {

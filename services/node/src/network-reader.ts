@@ -15,7 +15,7 @@ import type {
   TimelineEvent,
 } from '@starling/contract';
 import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
-import type { RecordKind } from '@starling/monitor/records/record-kind';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import type { NodeId } from '@starling/gossip';
 
 /** Equal steps; all times are Unix times. */

@@ -2,9 +2,9 @@ import { type Input, limits } from '@starling/gossip';
 import { TimerScheduler } from '@starling/runtime';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Sampler } from './sampler.js';
-import { readerAt } from '../../monitor/src/host/metrics/machine.fixture.js';
-import { droppedUserSeries } from '@starling/monitor/host/metrics/user-metrics';
-import type { RankedReading as Reading } from '@starling/monitor/host/metrics/reading';
+import { readerAt } from '../../telemetry/src/measuring/machine.fixture.js';
+import { droppedUserSeries } from '@starling/telemetry/measuring/user-metrics';
+import type { RankedReading as Reading } from '@starling/telemetry/measuring/reading';
 
 const reading = (name: string, value: number | undefined, attributes = {}): Reading => ({
   metric: { name, attributes, unit: '1', type: 'gauge', exponent: 0 },

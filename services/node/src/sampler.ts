@@ -2,8 +2,8 @@
  * Turns readings of the machine into inputs of the engine: samples, and a new descriptor when the metrics changed.
  * To publish a new metric, see telemetry/collector.ts.
  */
-import type { RankedReading as Reading } from '@starling/monitor/host/metrics/reading';
-import { selectionKeyOf, selectSeries } from '@starling/monitor/host/metrics/selection';
+import type { RankedReading as Reading } from '@starling/telemetry/measuring/reading';
+import { selectionKeyOf, selectSeries } from '@starling/telemetry/measuring/selection';
 import { isDeepStrictEqual } from 'node:util';
 import { type Descriptor, type Input, limits, type MetricDefinition, metricId } from '@starling/gossip';
 import type { Scheduler, Task } from '@starling/runtime';

@@ -1,5 +1,5 @@
-import { settingsOfList } from '@starling/monitor/core/feature-list';
-import { telemetryFeatures } from '@starling/monitor/telemetry-features';
+import { settingsOfList } from '@starling/telemetry/feature/feature-list';
+import { telemetryFeatures } from '@starling/telemetry/telemetry-features';
 import { describe, expect, it } from 'vitest';
 import { monitorSettingNames } from './monitor-setting-names.js';
 import { ownSettings, withoutSecrets } from './own-settings.js';

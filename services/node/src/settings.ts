@@ -1,6 +1,6 @@
 /** All settings of a node. This file loads the monitor, whose features declare their own settings. */
 import { probeSettings } from '@starling/monitor/platform/probes/settings';
-import { settingsOfList } from '@starling/monitor/core/feature-list';
+import { settingsOfList } from '@starling/telemetry/feature/feature-list';
 import { nodeFeatures } from '@starling/monitor/node-features';
 import {
   asksForTelemetryOnly,

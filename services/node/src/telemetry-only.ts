@@ -2,8 +2,8 @@
  * The mode of a node with `STARLING_TELEMETRY_ONLY=true`. Such a node measures its machine, gossips and serves its view, but
  * has no findings. It does not open the monitor's files, so they are unchanged when the monitor is switched on again.
  */
-import { settingsOfList } from '@starling/monitor/core/feature-list';
-import { telemetryFeatures } from '@starling/monitor/telemetry-features';
+import { settingsOfList } from '@starling/telemetry/feature/feature-list';
+import { telemetryFeatures } from '@starling/telemetry/telemetry-features';
 import { type SettingDefinition, variableOf } from '@starling/runtime';
 import { monitorSettingNames } from './monitor-setting-names.js';
 import { type Environment, readSettingsWith, type Settings } from './own-settings.js';

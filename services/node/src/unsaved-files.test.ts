@@ -1,6 +1,6 @@
 import { TimerScheduler } from '@starling/runtime';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { MemoryBlocks } from '../../monitor/src/core/block-storage.fixture.js';
+import { MemoryBlocks } from '../../telemetry/src/feature/block-storage.fixture.js';
 import { UnsavedFiles } from './unsaved-files.js';
 
 beforeEach(() => void vi.useFakeTimers());

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { openState, parseState, type StateDeclaration, stored } from './state.js';
-import { VirtualTime } from '../../monitor/src/platform/virtual-time.fixture.js';
+import { VirtualTime } from '../../telemetry/src/feature/virtual-time.fixture.js';
 
 const declaration: StateDeclaration<{ atMs: number }> = {
   name: 'example.json',

@@ -24,8 +24,8 @@ import {
   toHex,
   type BundleRecord,
 } from '@starling/gossip';
-import { encodeRecap, type Recap, recapKind } from '@starling/monitor/records/history/recap';
-import { type Increment, incrementKind } from '@starling/monitor/past/history/increment';
+import { encodeRecap, type Recap, recapKind } from '@starling/telemetry/history/format/recap';
+import { type Increment, incrementKind } from '@starling/telemetry/history/increment';
 import { webClusterTagOf, type RecordCheckInput } from './record-check.js';
 
 export const cluster = 'test';

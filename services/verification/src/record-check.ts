@@ -23,8 +23,8 @@ import {
   signingInputOfBundle,
   type SlowSample,
 } from '@starling/gossip/format';
-import { continueRecap, incrementKind } from '@starling/monitor/past/history/increment';
-import { decodeRecap, recapKind, recapSteps } from '@starling/monitor/records/history/recap';
+import { continueRecap, incrementKind } from '@starling/telemetry/history/increment';
+import { decodeRecap, recapKind, recapSteps } from '@starling/telemetry/history/format/recap';
 import type { MetricInfo, NodeStatus, NodeSummary, RecordResponse, TrustResponse } from '@starling/contract';
 import { webSha256, WebCertificate } from './certificate.js';
 import {

@@ -1,6 +1,6 @@
 import type { ConditionInfo, NodeStatus, NodeSummary } from '@starling/contract';
-import { conditionsKind } from '@starling/monitor/core/rules/record';
-import type { RecordKind } from '@starling/monitor/records/record-kind';
+import { conditionsKind } from '@starling/telemetry/records/conditions';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { type Bundle, encodeDescriptor, kinds } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
 import { createCheckInput, makeAuthority } from './authority.fixture.js';

@@ -1,7 +1,7 @@
 /** Machines of which only the signed records exist. Each has its own key and certificate, and publishes like a node. */
 import { createPrivateKey, generateKeyPairSync, sign, X509Certificate } from 'node:crypto';
 import * as gossip from '@starling/gossip';
-import { chooseSeries } from '../../../services/monitor/dist/past/history/series-choice.js';
+import { chooseSeries } from '../../../services/telemetry/dist/history/series-choice.js';
 import { rulesKind } from '../../../services/monitor/dist/record-kinds.js';
 import { clusterTagOf, makeCredential } from '../../../services/network/dist/certificates/credential.js';
 import { cluster } from '../bench-node.mjs';

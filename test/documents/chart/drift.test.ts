@@ -6,7 +6,7 @@ import { parse } from 'yaml';
 import { linkReadings } from '../../../services/monitor/src/members/links/node.js';
 import { linksKind } from '../../../services/monitor/src/members/links/record.js';
 import { familyName } from '../../../services/node/src/metrics/prometheus-names.js';
-import { Machine, telemetryAt } from '../../../services/monitor/src/host/metrics/machine.fixture.js';
+import { Machine, telemetryAt } from '../../../services/telemetry/src/measuring/machine.fixture.js';
 import { metricNames, programMetrics } from '../tables.js';
 import { chart, root, run, template, helmSkipReason } from './helm.js';
 

@@ -6,7 +6,7 @@ import {
   SilenceAnnouncements,
 } from '../../../services/monitor/src/alerting/silences/announcements.js';
 import { sightFindings } from '../../../services/monitor/src/alerting/gaps/findings.js';
-import { blindSpotsKind } from '../../../services/monitor/src/core/blind-spots.js';
+import { blindSpotsKind } from '../../../services/telemetry/src/records/blind-spots.js';
 import { type Finder, runFinders } from '../../../services/monitor/src/core/finder.js';
 import { DoubtWatcher, policyFindings } from '../../../services/monitor/src/core/policy/findings.js';
 import { lossFindings } from '../../../services/monitor/src/core/policy/losses.js';
@@ -31,7 +31,7 @@ import { crashLoopFindings } from '../../../services/monitor/src/members/restart
 import { revokedFinding } from '../../../services/monitor/src/members/revocations/reporting.js';
 import { lostSendersKind } from '../../../services/monitor/src/alerting/notifications/lost-senders-record.js';
 import { notificationsKind } from '../../../services/monitor/src/records/notification-records.js';
-import { restartsKind } from '../../../services/monitor/src/records/restarts-record.js';
+import { restartsKind } from '../../../services/telemetry/src/records/restarts.js';
 import { startIsolated } from '../../../services/node/src/isolated-feature.js';
 import {
   clientId,
@@ -46,7 +46,7 @@ import {
   sinceMs,
   viewOf,
 } from './scene.js';
-import { MemoryDirectory, VirtualTime } from '../../../services/monitor/src/platform/virtual-time.fixture.js';
+import { MemoryDirectory, VirtualTime } from '../../../services/telemetry/src/feature/virtual-time.fixture.js';
 
 const lost = { state: 'failed', missingSince: since, ageSeconds: 600 } as const;
 const lostPorts = { what: 'ports', reason: '/proc/net/tcp: EACCES', reasonName: 'unreadable', sinceMs, isLost: true };

@@ -9,7 +9,7 @@ import type { Rule } from '../../../services/monitor/src/core/rules/rule.js';
 import { endingsKind } from '../../../services/monitor/src/host/expectations/endings.js';
 import { portUnitsKind } from '../../../services/monitor/src/host/expectations/evidence.js';
 import { withServiceFacts } from '../../../services/monitor/src/host/expectations/service-facts.js';
-import { describeResult } from '../../../services/monitor/src/platform/machine/unit-results.js';
+import { describeResult } from '../../../services/telemetry/src/machine/unit-results.js';
 import { portFaults } from '../../../services/monitor/src/records/served-ports.js';
 import { type Names, published, type Published, type Scene, since, sinceMs, viewOf } from './scene.js';
 

@@ -1,5 +1,5 @@
 /** The files of a made-up machine. A file's content may be a function, which is called at each read. */
-import type { FileStatus, Host } from '@starling/monitor/platform/machine/host';
+import type { FileStatus, Host } from '@starling/telemetry/machine/host';
 
 export type Content = string | (() => string);
 

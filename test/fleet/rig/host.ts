@@ -1,7 +1,7 @@
 /** The system calls through which a node observes its made-up machine. */
-import type { Host, SpaceAnswer } from '@starling/monitor/platform/machine/host';
-import { NoAnswerError } from '@starling/monitor/platform/machine/errors';
-import { openText } from '../../../services/monitor/src/platform/machine/memory-host.fixture.js';
+import type { Host, SpaceAnswer } from '@starling/telemetry/machine/host';
+import { NoAnswerError } from '@starling/telemetry/machine/errors';
+import { openText } from '../../../services/telemetry/src/machine/memory-host.fixture.js';
 import { systemError } from './file-tree.js';
 import type { Machine, Mount } from './machine.js';
 import type { VirtualProcess } from './time.js';

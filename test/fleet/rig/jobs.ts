@@ -1,5 +1,5 @@
 /** Runs a made-up command under `starling job`. The job's file has the real format. */
-import { identifyProcess } from '@starling/monitor/records/job-runs';
+import { identifyProcess } from '@starling/telemetry/measuring/job-runs';
 import type { JobOptions } from '../../../services/cli/src/jobs/job-options.js';
 import { formatJobState, parseJobState, withEnd, withStart } from '../../../services/cli/src/jobs/job-state.js';
 import type { Machine } from './machine.js';

@@ -3,12 +3,12 @@
  * signatures of its gossip are made up.
  */
 import { kubernetesClusterLabel, type RouteHandlers } from '@starling/contract';
-import { openMachine } from '@starling/monitor/platform/machine/machine';
+import { openMachine } from '@starling/telemetry/machine/machine';
 import { decodeCredential, seededRandom } from '@starling/gossip';
 import type { NodeCertificates } from '@starling/network';
 import { createLog, type StoredFile, type StoredFileOptions, TimerScheduler } from '@starling/runtime';
-import { MemoryBlocks } from '../../../services/monitor/src/core/block-storage.fixture.js';
-import type { OwnNode } from '../../../services/monitor/src/core/base/feature.js';
+import { MemoryBlocks } from '../../../services/telemetry/src/feature/block-storage.fixture.js';
+import type { OwnNode } from '../../../services/telemetry/src/feature/feature.js';
 import { routeHandlers } from '../../../services/node/src/api/api-server.js';
 import { jsonPieces } from '../../../services/node/src/api/json-body.js';
 import { clusterTagOf } from '../../../services/network/src/certificates/credential.js';

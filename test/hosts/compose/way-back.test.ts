@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { ContainerChanges } from '../../../services/monitor/src/past/changes/container-changes.js';
 import { MachineJournal } from '../../../services/monitor/src/past/changes/journal.js';
-import { enginePaths, parseContainers } from '../../../services/monitor/src/platform/machine/engine-api.js';
+import { enginePaths, parseContainers } from '../../../services/telemetry/src/machine/engine-api.js';
 import { eventually } from '../../support/eventually.js';
 import { changesOfJournal, ProbeLog, waysBackOf } from '../../support/ways-back.js';
 import { Site } from '../stack/site.js';

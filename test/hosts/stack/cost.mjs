@@ -10,8 +10,8 @@ import { join } from 'node:path';
 import { LogJudge } from '../../../services/monitor/dist/traffic/examination/log-judge.js';
 import { readConnections } from '../../../services/monitor/dist/traffic/examination/sockets.js';
 import { WaitJudge } from '../../../services/monitor/dist/traffic/examination/waits.js';
-import { openMachine } from '../../../services/monitor/dist/platform/machine/machine.js';
-import { openSystemHost } from '../../../services/monitor/dist/platform/machine/system-host.js';
+import { openMachine } from '../../../services/telemetry/dist/machine/machine.js';
+import { openSystemHost } from '../../../services/telemetry/dist/machine/system-host.js';
 
 const samples = 30;
 const intervalMs = 10_000;

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import type { ChecksResponse, NodesResponse, RevocationsResponse, SnapshotMessage } from '@starling/contract';
-import { revocationsKind } from '@starling/monitor/members/revocations/record';
+import { revocationsKind } from '@starling/telemetry/members/revocations/record';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
 import { formatProgress, planEntries } from '../../../services/cli/src/hosts/revocation-plan.js';

@@ -23,11 +23,16 @@ import {
   pageEntryKey,
   pageKind,
 } from '../../../services/monitor/src/alerting/notifications/page-record.js';
-import { seedListCodec, seedsEntryKey, seedsKind } from '../../../services/monitor/src/core/seed-list.js';
+import { seedListCodec, seedsEntryKey, seedsKind } from '../../../services/telemetry/src/members/seeds/record.js';
 import { systemClock } from '../../../services/network/src/clock.js';
 import { PeerAddresses } from '../../../services/network/src/discovery/peer-addresses.js';
 import { stripSlots } from '../../../services/monitor/src/platform/probes/strip.js';
-import { formatState, openState, parseState, type StateDeclaration } from '../../../services/monitor/src/core/state.js';
+import {
+  formatState,
+  openState,
+  parseState,
+  type StateDeclaration,
+} from '../../../services/telemetry/src/feature/state.js';
 import { availabilityFile } from '../../../services/monitor/src/traffic/checks/availability.js';
 import { entrancesFile } from '../../../services/monitor/src/traffic/entrances/saved-entrances.js';
 import { entrancesKind } from '../../../services/monitor/src/records/entrances/record.js';
@@ -48,28 +53,28 @@ import { movedChatsFile } from '../../../services/monitor/src/alerting/notificat
 import { sightFile } from '../../../services/monitor/src/alerting/gaps/node.js';
 import { welcomedFile } from '../../../services/monitor/src/alerting/notifications/welcome.js';
 import { containerRunsFile } from '../../../services/monitor/src/host/docker/stored.js';
-import { openHistory } from '../../../services/monitor/src/past/history/history.js';
-import { type HistoryFiles, HistoryStore } from '../../../services/monitor/src/past/history/history-store.js';
+import { openHistory } from '../../../services/telemetry/src/history/history.js';
+import { type HistoryFiles, HistoryStore } from '../../../services/telemetry/src/history/history-store.js';
 import { formatIncidents, parseIncidents } from '../../../services/monitor/src/core/incidents/stored-incidents.js';
-import { LongHistory } from '../../../services/monitor/src/past/history/long/long-history.js';
+import { LongHistory } from '../../../services/telemetry/src/history/long/long-history.js';
 import { packPolicy, unpackPolicy } from '../../../services/monitor/src/core/policy/packing.js';
 import { policyEntryKey, policyKind } from '../../../services/monitor/src/core/policy/record.js';
-import type { ReplicatedKind } from '../../../services/monitor/src/core/replicated/entries.js';
-import { VirtualTime } from '../../../services/monitor/src/platform/virtual-time.fixture.js';
-import { type ReplicaContext, replicate } from '../../../services/monitor/src/core/replicated/node.js';
+import type { ReplicatedKind } from '../../../services/telemetry/src/replicated/entries.js';
+import { VirtualTime } from '../../../services/telemetry/src/feature/virtual-time.fixture.js';
+import { type ReplicaContext, replicate } from '../../../services/telemetry/src/replicated/node.js';
 import { evidenceFile, notesFile } from '../../../services/monitor/src/past/reports/kept.js';
-import { signOutsKind } from '../../../services/monitor/src/members/sign-outs/record.js';
+import { signOutsKind } from '../../../services/telemetry/src/members/sign-outs/record.js';
 import { decodeNote, encodeNote, incidentNotesKind } from '../../../services/monitor/src/past/reports/record.js';
 import { peaksFile } from '../../../services/monitor/src/host/forecasts/stored-peaks.js';
 import {
   decodeRevocations,
   encodeRevocations,
   revocationsKind,
-} from '../../../services/monitor/src/members/revocations/record.js';
+} from '../../../services/telemetry/src/members/revocations/record.js';
 import { stallsFile } from '../../../services/monitor/src/members/presence/stall-watch.js';
 import { decodeSilence, encodeSilence, silencesKind } from '../../../services/monitor/src/alerting/silences/record.js';
-import { removedMachinesFile } from '../../../services/monitor/src/past/series/removed-machines.js';
-import { lossesFile } from '../../../services/monitor/src/past/series/store/losses.js';
+import { removedMachinesFile } from '../../../services/telemetry/src/series/removed-machines.js';
+import { lossesFile } from '../../../services/telemetry/src/series/store/losses.js';
 import { workloadChangesFile } from '../../../services/monitor/src/kubernetes/workloads/lasting-changes.js';
 import { usualSharesFile } from '../../../services/monitor/src/traffic/requests/usual-shares.js';
 import { keyOfSeed } from '../../support/seeded-key.js';

@@ -9,7 +9,7 @@ import type { IssuedInvitation } from '../../../services/cli/src/hosts/operator-
 import type { SavedConditions } from '../../../services/monitor/src/core/rules/condition-monitor.js';
 import type { StoredState } from '../../../services/monitor/src/alerting/notifications/stored-state.js';
 import type { RunLog } from '../../../services/monitor/src/members/restarts/run-log.js';
-import type { Revocation } from '../../../services/monitor/src/members/revocations/record.js';
+import type { Revocation } from '../../../services/telemetry/src/members/revocations/record.js';
 import type { SavedCertificate } from '../../../services/node/src/certificates/saved-certificate.js';
 import type { SavedMemory } from '../../../services/network/src/members/network-memory.js';
 

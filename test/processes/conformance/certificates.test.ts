@@ -1,6 +1,6 @@
 /** Certificates and roots that change while connections are open. */
 import { X509Certificate } from 'node:crypto';
-import { describeRefusal } from '@starling/monitor/members/presence/refusals';
+import { describeRefusal } from '@starling/telemetry/members/refusals';
 import { describe, expect, it } from 'vitest';
 import { createTestAuthority, type TestAuthority } from '../../support/authority.js';
 import { TrustedRoots } from '../../../services/runtime/src/certificates/trusted-roots.js';

@@ -5,10 +5,10 @@ import type { HistoryResponse } from '@starling/contract';
 import type { StoredFileOptions } from '@starling/runtime';
 import { afterEach, expect, it, vi } from 'vitest';
 import { main } from '../../../services/cli/src/main.js';
-import { openHistory } from '../../../services/monitor/src/past/history/history.js';
-import { historyFile, recentHistoryFile } from '../../../services/monitor/src/past/history/node.js';
+import { openHistory } from '../../../services/telemetry/src/history/history.js';
+import { historyFile, recentHistoryFile } from '../../../services/telemetry/src/history/node.js';
 import { StateFile } from '../../../services/network/src/storage/state-file.js';
-import { gauge } from '../../../services/monitor/src/host/metrics/reading.js';
+import { gauge } from '../../../services/telemetry/src/measuring/reading.js';
 import { eventually } from '../../support/eventually.js';
 import { failedIn, LocalNodes } from './local-nodes.js';
 

@@ -5,7 +5,7 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { NodesResponse, RevocationsResponse, SelfResponse } from '@starling/contract';
-import { encodeRevocations, revocationsKind } from '@starling/monitor/members/revocations/record';
+import { encodeRevocations, revocationsKind } from '@starling/telemetry/members/revocations/record';
 import { signEntry } from '@starling/gossip/format';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';

@@ -17,7 +17,7 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
 import { main } from '../../../services/cli/src/main.js';
 import { saveGateway } from '../../../services/cli/src/saved-gateway.js';
-import { createSigner } from '../../../services/monitor/src/core/replicated/replicated.fixture.js';
+import { createSigner } from '../../../services/telemetry/src/replicated/replicated.fixture.js';
 import { argumentsOf, expectAdditionsIn, printedEdits } from '../../support/printed-commands.js';
 import { cluster, type NodeProcess, ProcessNetwork } from './node-process.js';
 import { findingsOf, get, poll } from './notifying-hosts.js';

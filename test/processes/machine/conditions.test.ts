@@ -7,7 +7,7 @@ import { afterEach, expect, it } from 'vitest';
 import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condition-monitor.js';
 import { defaultRules, type Rules } from '../../../services/monitor/src/core/rules/rules.js';
 import { ConsumerMonitor } from '../../../services/monitor/src/host/consumers/monitor.js';
-import { Machine, readerAt, telemetryAt } from '../../../services/monitor/src/host/metrics/machine.fixture.js';
+import { Machine, readerAt, telemetryAt } from '../../../services/telemetry/src/measuring/machine.fixture.js';
 import { eventually } from '../../support/eventually.js';
 
 const rules: Rules = Object.fromEntries(

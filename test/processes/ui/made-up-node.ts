@@ -16,9 +16,9 @@ import {
   signingInputOfBundle,
   toMultiple,
 } from '@starling/gossip';
-import { type Condition, conditionsKind, encodeConditions } from '@starling/monitor/core/rules/record';
-import { encodeRecap, recapKind, recapSteps } from '@starling/monitor/records/history/recap';
-import type { RecordKind } from '@starling/monitor/records/record-kind';
+import { type Condition, conditionsKind, encodeConditions } from '@starling/telemetry/records/conditions';
+import { encodeRecap, recapKind, recapSteps } from '@starling/telemetry/history/format/recap';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { mainMetrics } from '@starling/contract';
 import type { TlsCertificates } from '@starling/runtime/certificates';
 import { clusterTagOf, makeCredential } from '../../../services/network/src/certificates/credential.js';
@@ -26,10 +26,10 @@ import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condi
 import { defaultRules } from '../../../services/monitor/src/core/rules/rules.js';
 import { TimeLeft } from '../../../services/monitor/src/host/forecasts/time-left.js';
 import type { NodeProof } from '../../../services/node/src/network-reader.js';
-import { gauge, rounding } from '../../../services/monitor/src/host/metrics/reading.js';
+import { gauge, rounding } from '../../../services/telemetry/src/measuring/reading.js';
 import { keyOfSeed } from '../../support/seeded-key.js';
 import { fastMetrics, Machine } from './made-up-machine.js';
-import type { Reading } from '../../../services/monitor/src/core/base/feature.js';
+import type { Reading } from '../../../services/telemetry/src/feature/feature.js';
 
 /** Neighbours in this list are in different regions. */
 export const zones = ['eu-west-1a', 'us-east-2a', 'eu-west-1b', 'us-east-2b'] as const;

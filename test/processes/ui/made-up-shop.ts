@@ -21,7 +21,7 @@ import type { ServiceCheck } from '../../../services/monitor/src/core/policy/che
 import { type Vote, votesKind } from '../../../services/monitor/src/traffic/checks/record.js';
 import { clusterHealthKind, clusterParts } from '../../../services/monitor/src/kubernetes/cluster-health/record.js';
 import { expectationsKind } from '../../../services/monitor/src/host/expectations/record.js';
-import { longSpans, monthKind } from '../../../services/monitor/src/records/history/long-recap.js';
+import { longSpans, monthKind } from '../../../services/telemetry/src/history/format/long-recap.js';
 import { dependenciesKind, type Use } from '../../../services/monitor/src/records/used-ports.js';
 import { portUnitsKind, suspicionsKind } from '../../../services/monitor/src/host/expectations/evidence.js';
 import { workloadsKind } from '../../../services/monitor/src/records/kubernetes/workloads-record.js';

@@ -6,7 +6,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, v
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
 import { main } from '../../../services/cli/src/main.js';
 import { serveEditor, signingEditor } from '../../../services/cli/src/policy/editor.js';
-import { Machine } from '../../../services/monitor/src/host/metrics/machine.fixture.js';
+import { Machine } from '../../../services/telemetry/src/measuring/machine.fixture.js';
 import { deadlineMs, fillQueues, queueSettings, run, startGateway, today } from '../compatibility/programs.js';
 import { cluster, type NodeProcess, ProcessNetwork } from '../integration/node-process.js';
 import { noRules } from '../../support/cluster-process.js';

@@ -1,12 +1,12 @@
 /** The real routes of the series on a made-up node. Only the files of the machines are made up, and no question travels. */
 import type { RouteHandlers } from '@starling/contract';
 import { metricId } from '@starling/gossip';
-import { seriesHandlers } from '../../../services/monitor/src/past/series/handlers.js';
-import { OwnAnswers } from '../../../services/monitor/src/past/series/own-answers.js';
-import { encodeQuestion } from '../../../services/monitor/src/past/series/payloads.js';
-import type { StepRange } from '../../../services/monitor/src/past/series/store/series-file.js';
-import { Losses } from '../../../services/monitor/src/past/series/store/losses.js';
-import type { SeriesStore } from '../../../services/monitor/src/past/series/store/series-store.js';
+import { seriesHandlers } from '../../../services/telemetry/src/series/handlers.js';
+import { OwnAnswers } from '../../../services/telemetry/src/series/own-answers.js';
+import { encodeQuestion } from '../../../services/telemetry/src/series/payloads.js';
+import type { StepRange } from '../../../services/telemetry/src/series/store/series-file.js';
+import { Losses } from '../../../services/telemetry/src/series/store/losses.js';
+import type { SeriesStore } from '../../../services/telemetry/src/series/store/series-store.js';
 import type { MadeUpSystem } from './made-up-shop.js';
 import type { MadeUpView } from './made-up-view.js';
 

@@ -35,13 +35,13 @@ import { decodeMessage } from '../../../services/gossip/src/format/codec.js';
 import { clusterTagOf, verifyCredential } from '../../../services/network/src/certificates/credential.js';
 import { TrustedRoots } from '../../../services/runtime/src/certificates/trusted-roots.js';
 import { createSignatureVerifier } from '../../../services/network/src/identity/verify-signature.js';
-import { parsePrometheusText } from '../../../services/monitor/src/host/metrics/prometheus-text.js';
+import { parsePrometheusText } from '../../../services/telemetry/src/measuring/prometheus-text.js';
 import {
   decodeListAnswer,
   decodeQuestion,
   decodeValuesAnswer,
-} from '../../../services/monitor/src/past/series/payloads.js';
-import { readFilter } from '../../../services/monitor/src/past/series/label-filter.js';
+} from '../../../services/telemetry/src/series/payloads.js';
+import { readFilter } from '../../../services/telemetry/src/series/label-filter.js';
 import { valuesQuestion } from '../vectors/series-vectors.js';
 import { fuzzRandom, mutate, runCount } from './mutation.js';
 

@@ -19,9 +19,9 @@ import { machineFindings } from '../../../services/monitor/src/kubernetes/machin
 import { containerFindings as podFindings } from '../../../services/monitor/src/kubernetes/pods/findings.js';
 import { workloadFindings } from '../../../services/monitor/src/kubernetes/workloads/findings.js';
 import { crashLoopFindings } from '../../../services/monitor/src/members/restarts/findings.js';
-import { derived } from '../../../services/monitor/src/records/derived.js';
-import type { RecordKind } from '../../../services/monitor/src/records/record-kind.js';
-import { restartsKind } from '../../../services/monitor/src/records/restarts-record.js';
+import { derived } from '../../../services/telemetry/src/records/derived.js';
+import type { RecordKind } from '../../../services/telemetry/src/records/record-kind.js';
+import { restartsKind } from '../../../services/telemetry/src/records/restarts.js';
 import { stallsKind } from '../../../services/monitor/src/records/stalls.js';
 import { goneContainers } from '../../../services/monitor/src/traffic/dependencies/containers/links.js';
 import { dependencyFindings } from '../../../services/monitor/src/traffic/dependencies/findings.js';

@@ -28,7 +28,7 @@ import {
   signatureOfBundle,
   toHex,
 } from '@starling/gossip';
-import { decodeConditions, encodeConditions } from '@starling/monitor/core/rules/record';
+import { decodeConditions, encodeConditions } from '@starling/telemetry/records/conditions';
 import { describe, expect, it } from 'vitest';
 import { decodeMessage, encodeMessage } from '../../../services/gossip/src/format/codec.js';
 import { mutate } from '../fuzz/mutation.js';

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { type FinderView, finderViewOf, runFinders } from '../../../services/monitor/src/core/finder.js';
 import { agreedEntrances } from '../../../services/monitor/src/records/entrances/agreed.js';
 import { type Entrance, entrancesKind } from '../../../services/monitor/src/records/entrances/record.js';
-import type { RecordKind } from '../../../services/monitor/src/records/record-kind.js';
+import type { RecordKind } from '../../../services/telemetry/src/records/record-kind.js';
 import { stallsKind } from '../../../services/monitor/src/records/stalls.js';
 import { checkFindings } from '../../../services/monitor/src/traffic/checks/findings.js';
 import {

@@ -5,12 +5,12 @@
 import type { NodeStatus, SeriesResponse } from '@starling/contract';
 import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condition-monitor.js';
 import type { Rules } from '../../../services/monitor/src/core/rules/rules.js';
-import { SeriesRecorder } from '../../../services/monitor/src/core/series-recorder.js';
-import { Applications } from '../../../services/monitor/src/host/metrics/applications/applications.js';
-import { seriesHandlers } from '../../../services/monitor/src/past/series/handlers.js';
-import { OwnAnswers } from '../../../services/monitor/src/past/series/own-answers.js';
-import { encodeQuestion } from '../../../services/monitor/src/past/series/payloads.js';
-import { startMs, VirtualStore } from '../../../services/monitor/src/past/series/series.fixture.js';
+import { SeriesRecorder } from '../../../services/telemetry/src/series/series-recorder.js';
+import { Applications } from '../../../services/monitor/src/host/applications/applications.js';
+import { seriesHandlers } from '../../../services/telemetry/src/series/handlers.js';
+import { OwnAnswers } from '../../../services/telemetry/src/series/own-answers.js';
+import { encodeQuestion } from '../../../services/telemetry/src/series/payloads.js';
+import { startMs, VirtualStore } from '../../../services/telemetry/src/series/series.fixture.js';
 
 export { startMs };
 export const tickSeconds = 5;

@@ -6,8 +6,8 @@ import { ContainerChanges } from '../../../services/monitor/src/past/changes/con
 import { MachineJournal } from '../../../services/monitor/src/past/changes/journal.js';
 import { describeSwap } from '../../../services/monitor/src/past/changes/link-changes.js';
 import { ReleaseLinks } from '../../../services/monitor/src/past/changes/release-links.js';
-import { parseContainers } from '../../../services/monitor/src/platform/machine/engine-api.js';
-import type { Files } from '../../../services/monitor/src/platform/machine/files.js';
+import { parseContainers } from '../../../services/telemetry/src/machine/engine-api.js';
+import type { Files } from '../../../services/telemetry/src/machine/files.js';
 import { deploymentOf } from '../../../services/node/src/kubernetes/workloads.js';
 import { changesOfJournal, type PlacedChange, ProbeLog, waysBackOf, WorkloadWatcher } from '../../support/ways-back.js';
 

@@ -10,15 +10,15 @@ import type { ServiceCheck } from '../../../services/monitor/src/core/policy/che
 import { Graph } from '../../../services/monitor/src/core/causes/graph.js';
 import { OwnChecks } from '../../../services/monitor/src/traffic/checks/own-checks.js';
 import type { ProbeResult } from '../../../services/monitor/src/platform/probes/probes.js';
-import { formatState, parseState } from '../../../services/monitor/src/core/state.js';
+import { formatState, parseState } from '../../../services/telemetry/src/feature/state.js';
 import { reportCheck } from '../../../services/monitor/src/traffic/checks/report.js';
 import { type SavedVotes, votesFile } from '../../../services/monitor/src/traffic/checks/saved-votes.js';
 import { type FinderView, finderViewOf, runFinders } from '../../../services/monitor/src/core/finder.js';
 import { validPolicy } from '../../../services/monitor/src/core/policy/policy.fixture.js';
 import { type PolicyInForce, ruleSetFor } from '../../../services/monitor/src/core/policy/policy.js';
 import { policyStatusKind } from '../../../services/monitor/src/core/policy/record.js';
-import type { RecordKind } from '../../../services/monitor/src/records/record-kind.js';
-import { publishingTo } from '../../../services/monitor/src/core/record-publisher.fixture.js';
+import type { RecordKind } from '../../../services/telemetry/src/records/record-kind.js';
+import { publishingTo } from '../../../services/telemetry/src/records/record-publisher.fixture.js';
 
 export interface SimulatedHost {
   readonly id: string;

@@ -19,8 +19,8 @@ import {
   signingInput,
   toHex,
 } from '@starling/gossip';
-import { conditionsKind, encodeConditions } from '@starling/monitor/core/rules/record';
-import { encodeRecap, recapKind } from '@starling/monitor/records/history/recap';
+import { conditionsKind, encodeConditions } from '@starling/telemetry/records/conditions';
+import { encodeRecap, recapKind } from '@starling/telemetry/history/format/recap';
 import { clusterTagOf } from '../../../services/network/src/certificates/credential.js';
 import { nodeCredential } from './credential-vectors.js';
 import { keyOf, plain, type Plain, type SigningKey, signWith } from './keys.js';

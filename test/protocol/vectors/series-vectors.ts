@@ -1,5 +1,5 @@
 /** series.json (docs/MONITOR-RECORDS.md 12.7). */
-import { hashOfName } from '../../../services/monitor/src/past/series/lines.js';
+import { hashOfName } from '../../../services/telemetry/src/series/lines.js';
 import {
   encodeListAnswer,
   encodeQuestion,
@@ -7,8 +7,8 @@ import {
   encodeValuesAnswer,
   type ListQuestion,
   type ValuesQuestion,
-} from '../../../services/monitor/src/past/series/payloads.js';
-import { decodeValue, encodeValue } from '../../../services/monitor/src/past/series/value-code.js';
+} from '../../../services/telemetry/src/series/payloads.js';
+import { decodeValue, encodeValue } from '../../../services/telemetry/src/series/value-code.js';
 import { plain, type Plain } from './keys.js';
 
 export const valuesQuestion: ValuesQuestion = {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { paths, schemas } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
-import { revocationsIn, revocationsKind } from '@starling/monitor/members/revocations/record';
+import { revocationsIn, revocationsKind } from '@starling/telemetry/members/revocations/record';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { serveForTest } from '../../../../test/support/receiver-imitations.js';
 import { makeLeafKey, publicKeyInfoOf } from '../hosts/keys.js';

@@ -5,7 +5,7 @@ import {
   type Revocation,
   revocationsIn,
   revocationsKind,
-} from '@starling/monitor/members/revocations/record';
+} from '@starling/telemetry/members/revocations/record';
 import { readForeignFile } from '@starling/runtime';
 import { keyIdOf, OpenSslCertificate, parseCertificates } from '@starling/runtime/certificates';
 import { ApiClient } from '../api-client.js';

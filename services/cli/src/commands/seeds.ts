@@ -6,7 +6,7 @@ import {
   seedListLimits,
   seedsEntryKey,
   seedsKind,
-} from '@starling/monitor/core/seed-list';
+} from '@starling/telemetry/members/seeds/record';
 import { signEntry } from '@starling/gossip/format';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';

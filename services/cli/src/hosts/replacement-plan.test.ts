@@ -1,4 +1,4 @@
-import type { Revocation } from '@starling/monitor/members/revocations/record';
+import type { Revocation } from '@starling/telemetry/members/revocations/record';
 import { expect, it } from 'vitest';
 import type { KeyedNode } from './members.js';
 import { describePlan, leftOutNamesOf, planReplacement, type TypedNames } from './replacement-plan.js';

@@ -9,7 +9,7 @@ import {
   type Revocation,
   revocationsIn,
   revocationsKind,
-} from '@starling/monitor/members/revocations/record';
+} from '@starling/telemetry/members/revocations/record';
 import { ApiClient } from '../api-client.js';
 import { commandName } from '../installation.js';
 import { verifiedEntries } from '../signed-entries.js';

@@ -7,7 +7,7 @@ import {
   revocationsIn,
   revocationsKind,
   subjectOfRevocation,
-} from '@starling/monitor/members/revocations/record';
+} from '@starling/telemetry/members/revocations/record';
 import { type EntrySigner, isNodeId, type ReplicatedEntry, signEntry } from '@starling/gossip/format';
 import { commandName } from '../installation.js';
 import { CommandError } from '../usage.js';

@@ -1,7 +1,7 @@
 /** Records the start and the end of a job's run. A backup matters more than its monitoring, so every error here is only a warning. */
 import { readFileSync, readlinkSync } from 'node:fs';
 import { printable } from '@starling/contract';
-import { identifyProcess, livenessOf, type ProcFiles } from '@starling/monitor/records/job-runs';
+import { identifyProcess, livenessOf, type ProcFiles } from '@starling/telemetry/measuring/job-runs';
 import { isFileError } from '../files.js';
 import { looksLikeInvitation } from '../hosts/invitation.js';
 import { JobFile } from './job-file.js';

@@ -10,15 +10,15 @@ import type {
   NoSettings,
   RunningFeature as TelemetryHooks,
   SettingTable,
-} from './base/feature.js';
+} from '@starling/telemetry/feature/feature';
 import type { ApiServerProbe } from '../platform/kubernetes/api-server.js';
 import type { Cluster } from '../platform/kubernetes/cluster.js';
-import type { Machine } from '../platform/machine/machine.js';
+import type { Machine } from '@starling/telemetry/machine/machine';
 import type { Graph } from './causes/graph.js';
 import type { TestTimeOf } from './causes/harm-search.js';
 import type { GraphSource, Subject } from './causes/subject.js';
 import type { Finder, FinderView } from './finder.js';
-import type { Explanation } from './rules/record.js';
+import type { Explanation } from '@starling/telemetry/records/conditions';
 
 /** `Needed` is what the feature needs besides the context (needs.ts). `start` gets both in one object. */
 export interface Feature<Table extends SettingTable = NoSettings, Needed = unknown> {

@@ -20,7 +20,7 @@ import { type SubjectId, subjectId } from './causes/subject.js';
 import type { FinderView, NetworkSnapshot } from '../records/finder-view.js';
 import type { Phrases } from './finding-kind.js';
 import { kindOf } from './finding-kinds.js';
-import { derived } from '../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 import { withExpiredCertificates } from '../records/expired-certificates.js';
 import { withPatience } from '../records/stalls.js';
 import { type Quiet, quietOf } from './quiet.js';

@@ -3,7 +3,7 @@ import { factsOf, type Finding, kubernetesClusterOf } from '@starling/contract';
 import { agreedEntrances } from '../records/entrances/agreed.js';
 import type { FinderView } from '../records/finder-view.js';
 import { clusterNames } from '../records/kubernetes/cluster-names.js';
-import { nodeById } from './find-node.js';
+import { nodeById } from '@starling/telemetry/members/find-node';
 
 /** Adds the field `kubernetesCluster`. A typed check gets no cluster, because its probers are not its target. */
 export function withKubernetesClusters(findings: readonly Finding[], view: FinderView): readonly Finding[] {

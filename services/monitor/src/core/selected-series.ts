@@ -9,7 +9,7 @@ import {
   type SelectedSeries,
   splitMetricId,
 } from '@starling/contract';
-import { serviceNameOf } from '../platform/machine/unit-names.js';
+import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import { parseSubject, type SubjectId } from './causes/subject.js';
 
 /** A question has room for a few names. */

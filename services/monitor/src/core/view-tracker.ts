@@ -7,7 +7,7 @@
  * no inputs, and cannot forget one.
  */
 import type { AsOf, NodeStatus } from '@starling/contract';
-import { setEvaluator } from '../records/derived.js';
+import { setEvaluator } from '@starling/telemetry/records/derived';
 import { type FinderView, finderViewOf } from './finder.js';
 import { StableStatuses } from './stable-statuses.js';
 

@@ -6,7 +6,7 @@
  */
 import type { Result } from '@starling/gossip/format';
 import { setting } from '@starling/runtime';
-import { noteBlindSpot } from '../core/blind-spots.js';
+import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import type { Feature } from '../core/feature.js';
 
 interface ChartGap {

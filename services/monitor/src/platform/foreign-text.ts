@@ -13,7 +13,7 @@
  * `STARLING_LOGS`, no log is read, and `keepCommonWords` reduces an error page to the words of the vocabulary.
  */
 import { stripVTControlCharacters } from 'node:util';
-import { withoutAddresses } from './foreign-text/addresses.js';
+import { withoutAddresses } from '@starling/telemetry/machine/masked-addresses';
 import { gap, introducesName, withoutValues } from './foreign-text/values.js';
 import { isCommonWord } from './foreign-text/vocabulary.js';
 import { isExceptionName, mayQuote, type Place } from './foreign-text/words.js';

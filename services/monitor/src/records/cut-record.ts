@@ -1,6 +1,6 @@
 /** The record in which a node says what only the nodes on its side of a cut can know (PROTOCOL 4.10). */
-import { codecOf, field } from './fields.js';
-import type { RecordKind } from './record-kind.js';
+import { codecOf, field } from '@starling/telemetry/records/fields';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 
 /**
  * Whether a node that has lost other nodes still reaches a receiver. Only a sender of notifications can test its line.

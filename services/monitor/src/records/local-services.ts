@@ -2,10 +2,10 @@
  * The record in which a machine lists the services whose clients the kernel does not name (PROTOCOL 4.25). The feature
  * `dependencies` publishes the record, and the feature `examination` reads it.
  */
-import type { RecordKind } from './record-kind.js';
-import { codecOf, field } from './fields.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field } from '@starling/telemetry/records/fields';
 import { portField } from './served-ports.js';
-import { firstItems, isEmptyList } from './shrinking.js';
+import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
 
 export interface LocalService {
   readonly unit: string;

@@ -3,8 +3,8 @@
  * PROTOCOL 4.10).
  */
 import { compareBytes, encodeUtf8, limits, Reader, toHex, Writer } from '@starling/gossip/format';
-import type { RecordKind } from './record-kind.js';
-import { codecOf, field } from './fields.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field } from '@starling/telemetry/records/fields';
 
 export interface Notified {
   /** An 8-byte hash of the problem's id, which includes the id of the affected node. */

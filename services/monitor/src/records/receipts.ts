@@ -1,8 +1,8 @@
 /** The wire format in which senders tell each other which receiver has taken which message (PROTOCOL 4.10). */
 import type { Finding } from '@starling/contract';
 import { fromHex, toHex } from '@starling/gossip/format';
-import { codecOf, type Field, field } from './fields.js';
-import type { RecordKind } from './record-kind.js';
+import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 
 /** The last message that one receiver was meant to get about one problem. */
 export interface Receipt {

@@ -5,11 +5,11 @@
 import { type CheckInfo, formatCount, groupByEach, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { maxEntranceNameBytes, maxListedEntrances } from './entrances/record.js';
-import { codecOf, field } from './fields.js';
+import { codecOf, field } from '@starling/telemetry/records/fields';
 import type { FinderView } from './finder-view.js';
-import type { RecordKind } from './record-kind.js';
-import { firstItemsOf } from './shrinking.js';
-import { derived } from './derived.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { firstItemsOf } from '@starling/telemetry/records/shrinking';
+import { derived } from '@starling/telemetry/records/derived';
 
 /** The kinds of bad answers, the gravest first: a status from 500 on, a visitor who stopped waiting, and a slow answer. */
 export const signs = ['failed', 'left', 'slow'] as const;

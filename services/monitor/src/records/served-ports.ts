@@ -3,9 +3,9 @@
  * record, and the ledger of ports in `expectations` reads it.
  */
 import { fromHex, type NodeId, toHex } from '@starling/gossip/format';
-import type { RecordKind } from './record-kind.js';
-import { codecOf, type Field, field } from './fields.js';
-import { firstItemsOf, isEmptyList } from './shrinking.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
+import { firstItemsOf, isEmptyList } from '@starling/telemetry/records/shrinking';
 
 /**
  * - `open`, `closed`: the port listens, or has stopped listening.

@@ -8,7 +8,7 @@
  */
 import { type NodeStatus, placesOf } from '@starling/contract';
 import { cutKind, type LineState } from './cut-record.js';
-import { derived } from './derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 import { ownExpiryOf } from './expired-certificates.js';
 import type { FinderView } from './finder-view.js';
 import { workloadsKind } from './kubernetes/workloads-record.js';

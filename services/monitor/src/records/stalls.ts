@@ -12,8 +12,8 @@
 import type { NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView, NetworkSnapshot } from './finder-view.js';
-import type { RecordKind } from './record-kind.js';
-import { codecOf, field } from './fields.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field } from '@starling/telemetry/records/fields';
 import { isShutOut } from './expired-certificates.js';
 
 /** A time in which the node's process did not run, although work was due. */

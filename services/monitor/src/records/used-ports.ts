@@ -1,8 +1,8 @@
 /** The record in which a machine lists the ports that it uses, by node and never by address (PROTOCOL 4.24). */
-import type { RecordKind } from './record-kind.js';
-import { codecOf, field } from './fields.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field } from '@starling/telemetry/records/fields';
 import { type NodeTag, portField, tagField } from './served-ports.js';
-import { firstItemsOf } from './shrinking.js';
+import { firstItemsOf } from '@starling/telemetry/records/shrinking';
 
 /**
  * - `working`: the client has used the service in the last minutes.

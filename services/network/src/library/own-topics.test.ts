@@ -1,6 +1,6 @@
 import { decodeTopics, submissionLimits, topicLimits } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { VirtualTime } from '../../../monitor/src/platform/virtual-time.fixture.js';
+import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.js';
 import { OwnTopics } from './own-topics.js';
 
 function openTopics() {

@@ -1,6 +1,6 @@
 import { encodeTopics, kinds, topicsKind } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { VirtualTime } from '../../../monitor/src/platform/virtual-time.fixture.js';
+import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.js';
 import type { CurrentRecord } from '../members/member-list.js';
 import type { Message } from './api.js';
 import { Subscriptions } from './subscriptions.js';

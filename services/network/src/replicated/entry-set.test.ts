@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { EntrySet } from './entry-set.js';
 import { isEntrySignature } from './replica.js';
-import { createSigner, hourMs, notesKind as kind } from '../../../monitor/src/core/replicated/replicated.fixture.js';
+import { createSigner, hourMs, notesKind as kind } from '../../../telemetry/src/replicated/replicated.fixture.js';
 
 type Signing = { signer?: EntrySigner; where?: typeof scope; nowMs?: number; previous?: ReplicatedEntry };
 

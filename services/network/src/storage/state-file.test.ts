@@ -14,8 +14,8 @@ import { join } from 'node:path';
 import { seededRandom } from '@starling/gossip';
 import { build } from 'vite';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { parseHistory } from '@starling/monitor/past/history/history-store';
-import { historyFile, recentHistoryFile } from '@starling/monitor/past/history/node';
+import { parseHistory } from '@starling/telemetry/history/history-store';
+import { historyFile, recentHistoryFile } from '@starling/telemetry/history/node';
 import { StateFile } from './state-file.js';
 
 let folder: string;

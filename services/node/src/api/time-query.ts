@@ -1,6 +1,6 @@
 /** Reads the times in queries, such as `?from=2h&to=2026-12-22T14:00:00Z&step=5m`. */
 import { dayMs, hourMs, minuteMs, rejectRequest } from '@starling/contract';
-import { readQueryTime } from '@starling/monitor/core/query-time';
+import { readQueryTime } from '@starling/telemetry/history/query-time';
 import { parseDuration } from '@starling/runtime';
 import type { TimeRange } from '../network-reader.js';
 

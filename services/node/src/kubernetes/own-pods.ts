@@ -1,6 +1,6 @@
 /** Watches the pods of this node's machine, with the selector that each kubelet uses too. */
 import type { V1Pod } from '@kubernetes/client-node';
-import { metricsLabelsOf } from '@starling/monitor/platform/metrics-labels';
+import { metricsLabelsOf } from '@starling/telemetry/machine/metrics-labels';
 import type { OwnPod, OwnPodWatch, PodEndpoint } from '@starling/monitor/platform/kubernetes/cluster';
 import type { KubernetesClient } from './client.js';
 import { watchCollection, type WatchOptions } from './collection.js';

@@ -1,4 +1,4 @@
-import { restartsKind } from '@starling/monitor/records/restarts-record';
+import { restartsKind } from '@starling/telemetry/records/restarts';
 import { expect, it } from 'vitest';
 import { DecodedRecords } from './decoded-records.js';
 

@@ -1,5 +1,5 @@
 /** Decodes the records that nodes publish for features, and caches the results, because they are read every second. */
-import type { RecordKind } from '@starling/monitor/records/record-kind';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import type { NodeId } from '@starling/gossip';
 
 /**

@@ -2,7 +2,7 @@
  * Gives access to the records that one node has published for features, such as its history, and decodes them on
  * demand.
  */
-import type { RecordKind } from '@starling/monitor/records/record-kind';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { recordKinds } from '@starling/monitor/record-kind-list';
 import type { DecodedBundle, NodeId } from '@starling/gossip';
 import type { DecodedRecords } from './decoded-records.js';

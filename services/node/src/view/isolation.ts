@@ -1,4 +1,4 @@
-import { describeRefusal, isRefusedHere } from '@starling/monitor/members/presence/refusals';
+import { describeRefusal, isRefusedHere } from '@starling/telemetry/members/refusals';
 import type { EngineEvent, Now } from '@starling/gossip';
 
 /**

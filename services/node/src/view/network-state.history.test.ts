@@ -1,9 +1,9 @@
 import type { MetricDefinition } from '@starling/gossip';
 import type { Finding } from '@starling/contract';
 import { findingOf } from '../../../../test/support/findings.js';
-import { type Incident, type Recap, recapKind, type RecapSeries } from '@starling/monitor/records/history/recap';
+import { type Incident, type Recap, recapKind, type RecapSeries } from '@starling/telemetry/history/format/recap';
 import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
-import { incrementKind } from '@starling/monitor/past/history/increment';
+import { incrementKind } from '@starling/telemetry/history/increment';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { createView, other, third, type ViewFixture } from '../../../../test/support/network-view.js';
 

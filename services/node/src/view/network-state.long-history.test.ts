@@ -1,13 +1,8 @@
 import { metricId } from '@starling/gossip';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { createView, other } from '../../../../test/support/network-view.js';
-import {
-  dayMs,
-  hourMs,
-  received,
-  VirtualMachine,
-} from '../../../monitor/src/past/history/long/long-history.fixture.js';
-import { longKinds } from '@starling/monitor/records/history/long-recap';
+import { dayMs, hourMs, received, VirtualMachine } from '../../../telemetry/src/history/long/long-history.fixture.js';
+import { longKinds } from '@starling/telemetry/history/format/long-recap';
 import { readRange } from '../api/time-query.js';
 
 const metric = metricId(received);

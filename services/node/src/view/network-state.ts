@@ -13,9 +13,9 @@ import type {
   TimelineEvent,
 } from '@starling/contract';
 import { findNodes, ProblemError } from '@starling/contract';
-import type { Condition } from '@starling/monitor/core/rules/record';
+import type { Condition } from '@starling/telemetry/records/conditions';
 import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
-import type { RecordKind } from '@starling/monitor/records/record-kind';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import type { EngineEvent, NodeId, Now, Random } from '@starling/gossip';
 import { type BundleReference, decodeBundleReferences, kinds } from '@starling/gossip/format';
 import type {

@@ -1,6 +1,6 @@
 import type { Absence, CertificateInfo, ConditionInfo, NodeDetail, NodeStatus, NodeSummary } from '@starling/contract';
-import type { Condition } from '@starling/monitor/core/rules/record';
-import { type Restart, restartsKind } from '@starling/monitor/records/restarts-record';
+import type { Condition } from '@starling/telemetry/records/conditions';
+import { type Restart, restartsKind } from '@starling/telemetry/records/restarts';
 import {
   aliveForMs,
   type CredentialFacts,

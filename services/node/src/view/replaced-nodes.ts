@@ -4,7 +4,7 @@
  */
 import { type Absence, kubernetesClusterOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import type { Recap } from '@starling/monitor/records/history/recap';
+import type { Recap } from '@starling/telemetry/history/format/recap';
 import type { NodeRecord } from './node-record.js';
 import type { NodeTable } from './node-table.js';
 import { NodeHistory } from './past/node-history.js';

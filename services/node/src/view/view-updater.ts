@@ -1,7 +1,7 @@
 /** Updates this node's picture of the network from the events of the gossip engine. */
 import { type Absence, type Agreement } from '@starling/contract';
-import { type Condition, conditionsKind } from '@starling/monitor/core/rules/record';
-import type { RecordKind } from '@starling/monitor/records/record-kind';
+import { type Condition, conditionsKind } from '@starling/telemetry/records/conditions';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { recordKinds } from '@starling/monitor/record-kind-list';
 import { type EngineEvent, equalBytes, type NodeId, type Now, type RejectionReason } from '@starling/gossip';
 import { Anomalies } from './anomalies.js';

@@ -1,6 +1,6 @@
 /** What exists before all other parts of a node. */
 import type { ExceptionSwitch } from '@starling/monitor/core/exceptions';
-import type { FeatureList } from '@starling/monitor/core/feature-list';
+import type { FeatureList } from '@starling/telemetry/feature/feature-list';
 import type { Findings } from '@starling/monitor/core/findings';
 import type { NodeServices } from '@starling/monitor/core/needs';
 import type { Platform } from './platform.js';

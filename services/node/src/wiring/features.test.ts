@@ -1,6 +1,6 @@
 import type { Feature, RunningFeature } from '@starling/monitor/core/feature';
-import type { NoSettings } from '@starling/monitor/core/base/feature';
-import { type FeatureList, listFeatures } from '@starling/monitor/core/feature-list';
+import type { NoSettings } from '@starling/telemetry/feature/feature';
+import { type FeatureList, listFeatures } from '@starling/telemetry/feature/feature-list';
 import type { Needs, NodeServices } from '@starling/monitor/core/needs';
 import { encodeBundleReferences, kinds } from '@starling/gossip/format';
 import { expect, it } from 'vitest';

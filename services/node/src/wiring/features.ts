@@ -2,11 +2,11 @@
 import type { RouteHandlers } from '@starling/contract';
 import { recordKinds } from '@starling/monitor/record-kind-list';
 import type { FeatureContext, RunningFeature } from '@starling/monitor/core/feature';
-import { FeatureStartError, type Reading } from '@starling/monitor/core/base/feature';
-import type { FeatureList, ListedFeature, ListOffers } from '@starling/monitor/core/feature-list';
+import { FeatureStartError, type Reading } from '@starling/telemetry/feature/feature';
+import type { FeatureList, ListedFeature, ListOffers } from '@starling/telemetry/feature/feature-list';
 import type { NodeServices } from '@starling/monitor/core/needs';
-import { RecordPublisher } from '@starling/monitor/core/record-publisher';
-import { SeriesRecorder } from '@starling/monitor/core/series-recorder';
+import { RecordPublisher } from '@starling/telemetry/records/record-publisher';
+import { SeriesRecorder } from '@starling/telemetry/series/series-recorder';
 import type { EngineEvent, Now } from '@starling/gossip';
 import { StartError } from '@starling/network';
 import { formatHostPort } from '@starling/runtime';

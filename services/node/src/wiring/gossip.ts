@@ -1,6 +1,6 @@
 /** Makes the monitor the application of a member of the network, and builds the view from the member's events. */
 import { recordKinds } from '@starling/monitor/record-kind-list';
-import { longKinds } from '@starling/monitor/records/history/long-recap';
+import { longKinds } from '@starling/telemetry/history/format/long-recap';
 import type { EngineEvent, Now } from '@starling/gossip';
 import { type Application, type CertificateSource, LocalMember } from '@starling/network';
 import type { Kubernetes } from '../kubernetes/kubernetes.js';

@@ -1,11 +1,11 @@
 /** Connects the collectors of the machine to the sampler. */
 import type { NodeSummary } from '@starling/contract';
-import type { Reading } from '@starling/monitor/core/base/feature';
-import { askMountHelper } from '@starling/monitor/host/metrics/mount-helper';
-import { askOwnMounts } from '@starling/monitor/host/metrics/own-mounts';
-import { openTelemetry, type Telemetry } from '@starling/monitor/host/metrics/telemetry';
-import { userMetricCollector } from '@starling/monitor/host/metrics/user-metrics';
-import { watchTextFiles } from '@starling/monitor/host/metrics/user-sources';
+import type { Reading } from '@starling/telemetry/feature/feature';
+import { askMountHelper } from '@starling/telemetry/measuring/mount-helper';
+import { askOwnMounts } from '@starling/telemetry/measuring/own-mounts';
+import { openTelemetry, type Telemetry } from '@starling/telemetry/measuring/telemetry';
+import { userMetricCollector } from '@starling/telemetry/measuring/user-metrics';
+import { watchTextFiles } from '@starling/telemetry/measuring/user-sources';
 import { fromMultiple, metricId, toMultiple } from '@starling/gossip';
 import { Sampler } from '../sampler.js';
 import type { Settings } from '../own-settings.js';

@@ -1,5 +1,5 @@
 /** The difference between a full node (monitor.ts) and a node with telemetry only (telemetry-only.ts). */
-import type { ListOffers } from '@starling/monitor/core/feature-list';
+import type { ListOffers } from '@starling/telemetry/feature/feature-list';
 import type { EngineEvent, Now } from '@starling/gossip';
 import type { FindingsReader } from '../network-reader.js';
 import type { NodeBase } from './base.js';

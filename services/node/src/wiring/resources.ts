@@ -1,5 +1,5 @@
 /** The settings, identity, clock and files from which the parts of a node are built. */
-import type { Machine } from '@starling/monitor/platform/machine/machine';
+import type { Machine } from '@starling/telemetry/machine/machine';
 import type { NodeServices } from '@starling/monitor/core/needs';
 import type { Log } from '@starling/runtime';
 import type { MemberResources } from '@starling/network';

@@ -3,7 +3,7 @@
  * state of the nodes and the silences. replay.ts runs that logic again from the recording.
  */
 import type { AsOf, Finding, NodeStatus } from '@starling/contract';
-import type { FeatureList, ListedFeature } from '@starling/monitor/core/feature-list';
+import type { FeatureList, ListedFeature } from '@starling/telemetry/feature/feature-list';
 import type { Findings } from '@starling/monitor/core/findings';
 import type { Needs } from '@starling/monitor/core/needs';
 import type { RunningFeature } from '@starling/monitor/core/feature';
@@ -17,7 +17,7 @@ import {
   type SubjectId,
 } from '../../../../services/monitor/src/core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../../../services/monitor/src/core/finder.js';
-import type { RecordKind } from '../../../../services/monitor/src/records/record-kind.js';
+import type { RecordKind } from '../../../../services/telemetry/src/records/record-kind.js';
 import { workloadsKind } from '../../../../services/monitor/src/records/kubernetes/workloads-record.js';
 import { silencesKind } from '../../../../services/monitor/src/alerting/silences/record.js';
 import { play, type Run, type Scenario } from '../scenario.js';

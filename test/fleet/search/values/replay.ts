@@ -12,7 +12,7 @@ import type { GraphPart } from '../../../../services/monitor/src/core/causes/sub
 import { Deliveries } from '../../../../services/monitor/src/alerting/notifications/deliveries.js';
 import { Notifier } from '../../../../services/monitor/src/alerting/notifications/notifier.js';
 import { emptyState } from '../../../../services/monitor/src/alerting/notifications/stored-state.js';
-import type { RecordKind } from '../../../../services/monitor/src/records/record-kind.js';
+import type { RecordKind } from '../../../../services/telemetry/src/records/record-kind.js';
 import { type Notified, notificationsKind } from '../../../../services/monitor/src/records/notification-records.js';
 import { Acknowledgements } from '../../../../services/monitor/src/alerting/silences/acknowledgements.js';
 import { attachSilences, silencesOf } from '../../../../services/monitor/src/alerting/silences/findings.js';

@@ -12,7 +12,7 @@ import {
   usualNames,
   viewOf,
 } from '../../../../../test/documents/examples/scene.js';
-import { blindSpotsKind } from '../../core/blind-spots.js';
+import { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
 import { completeFinding } from '../../core/finder.js';
 import { findingKinds } from '../../core/finding-kinds.js';
 import { quietIf } from '../../core/quiet.js';

@@ -13,7 +13,7 @@ import {
   type ScopeResponse,
 } from '@starling/contract';
 import { type NodeId, runsMonitor } from '@starling/gossip/format';
-import { blindSpotsKind, coreSubjects, unprobedSubject } from '../../core/blind-spots.js';
+import { blindSpotsKind, coreSubjects, unprobedSubject } from '@starling/telemetry/records/blind-spots';
 import type { Needs } from '../../core/needs.js';
 import { currentViewOf, type FinderView } from '../../core/finder.js';
 import { outsideProbersOf } from '../../core/policy/outside-probers.js';
@@ -22,7 +22,7 @@ import { agreedEntrances } from '../../records/entrances/agreed.js';
 import { notificationsKind, receiversKind } from '../../records/notification-records.js';
 import { receiptsKind } from '../../records/receipts.js';
 import { countersBySite } from '../../records/request-counts.js';
-import { restartsKind } from '../../records/restarts-record.js';
+import { restartsKind } from '@starling/telemetry/records/restarts';
 import { describeGaps, type Gap, gapOf } from './gap.js';
 import { SiteChecks } from './site-checks.js';
 import {
@@ -37,7 +37,7 @@ import {
   unmonitoredGaps,
   wholeClusterGaps,
 } from './sources.js';
-import { isPresent } from '../../core/find-node.js';
+import { isPresent } from '@starling/telemetry/members/find-node';
 
 /** What the given machines are expected to have. */
 export interface Expected {

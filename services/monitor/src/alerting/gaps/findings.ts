@@ -1,6 +1,6 @@
 /** Turns the losses of all nodes into warnings. */
 import { gapReasonOf, groupBy, listOf, placeOfGap } from '@starling/contract';
-import { blindSpotsKind } from '../../core/blind-spots.js';
+import { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
 import { entrancesKind } from '../../records/entrances/record.js';
 import { describeGaps, type Gap } from './gap.js';

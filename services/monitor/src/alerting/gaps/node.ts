@@ -13,15 +13,15 @@
  */
 import { countGaps, groupBy } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/runtime/http';
-import type { SightMemory } from '../../core/blind-spots.js';
-import type { NoSettings } from '../../core/base/feature.js';
+import type { SightMemory } from '@starling/telemetry/records/blind-spots';
+import type { NoSettings } from '@starling/telemetry/feature/feature';
 import type { Provider } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
-import { type StateDeclaration, stored } from '../../core/state.js';
+import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { Coverage, coverageHandlers, type CoverageSources } from './coverage.js';
 import { sightFindings } from './findings.js';
 import type { Gap } from './gap.js';
-import { derived } from '../../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 
 export const sightFile: StateDeclaration<SightMemory> = {
   name: 'sight.json',

@@ -9,8 +9,8 @@ import {
   quietReasons,
 } from '@starling/contract';
 import { type NodeId, modeLabel, runsMonitor } from '@starling/gossip/format';
-import { blindSpotsKind, coreSubjects } from '../../core/blind-spots.js';
-import { isPresent, nodeById } from '../../core/find-node.js';
+import { blindSpotsKind, coreSubjects } from '@starling/telemetry/records/blind-spots';
+import { isPresent, nodeById } from '@starling/telemetry/members/find-node';
 import type { FinderView } from '../../core/finder.js';
 import { kindOf } from '../../core/finding-kinds.js';
 import { containerStatesKind } from '../../records/container-states.js';

@@ -1,6 +1,6 @@
 /** Lets the web UI point out senders whose receivers have the same name, but different addresses. */
 import { createHash } from 'node:crypto';
-import type { Reading } from '../../core/base/feature.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
 import type { Sink } from './addresses.js';
 
 /** An address is a secret, and every member reads the checksum. So the checksum has only 8 bits, which confirm no guess. */

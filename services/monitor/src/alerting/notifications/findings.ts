@@ -4,7 +4,7 @@ import type { FinderView, FindingDraft } from '../../core/finder.js';
 import { ownExpiryOf } from '../../records/expired-certificates.js';
 import { notificationsKind, receiversKind } from '../../records/notification-records.js';
 import { type Loss, lostSendersKind, maxLosses } from './lost-senders-record.js';
-import { isPresent } from '../../core/find-node.js';
+import { isPresent } from '@starling/telemetry/members/find-node';
 
 const network = { type: 'network', nodes: [], name: 'the network' } as const satisfies FindingDraft['subject'];
 const addSender = 'run "starling invite NAME --sender" for another host and join it, or set STARLING_NOTIFY there';

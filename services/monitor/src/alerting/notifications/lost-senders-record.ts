@@ -1,6 +1,6 @@
 /** The record in which a node says which senders of notifications the network has lost. It holds names, and no address. */
-import { codecOf, field } from '../../records/fields.js';
-import type { RecordKind } from '../../records/record-kind.js';
+import { codecOf, field } from '@starling/telemetry/records/fields';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 
 export interface Loss {
   readonly name: string;

@@ -15,7 +15,7 @@ import { limits } from '@starling/gossip';
 import { readPath, setting, type Task, type ValidSettingValues } from '@starling/runtime';
 import { addScrapedMetric } from '@starling/runtime/http';
 import type { FeatureContext, Provider, RunningFeature } from '../../core/feature.js';
-import type { Reading } from '../../core/base/feature.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
 import type { Finder } from '../../core/finder.js';
 import type { Needs } from '../../core/needs.js';
 import { probeSettings } from '../../platform/probes/settings.js';
@@ -36,7 +36,7 @@ import { listReceivers } from './routing.js';
 import { startSenderMemory } from './sender-memory.js';
 import { emptyState, notificationState, recoverState } from './stored-state.js';
 import { type Gaps, startWelcome, welcomeSettings } from './welcome.js';
-import { derived } from '../../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 
 const path = readPath;
 

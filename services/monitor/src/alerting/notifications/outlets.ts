@@ -1,6 +1,6 @@
 /** The destinations of this sender, and the accounts of what they and the destinations of other senders were told. */
 import type { NodeId, Now } from '@starling/gossip';
-import type { KnownNetwork } from '../../core/base/feature.js';
+import type { KnownNetwork } from '@starling/telemetry/feature/feature';
 import { receiptLimits, receiptsKind, type ReceiptsRecord } from '../../records/receipts.js';
 import { receiverNameOf, type Sink, sinkIdOf } from './addresses.js';
 import { Debts } from './debts.js';

@@ -1,7 +1,7 @@
 /** The findings that a sender makes up about itself, without a finder. */
 import { type Finding, inState } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import type { OwnNode } from '../../core/base/feature.js';
+import type { OwnNode } from '@starling/telemetry/feature/feature';
 import { completeFinding } from '../../core/finder.js';
 import type { Notification } from './message.js';
 

@@ -8,7 +8,7 @@ import { operatorKeySettings } from '@starling/network/replicated';
 import { setting, type ValidSettingValues } from '@starling/runtime';
 import type { FeatureContext, RunningFeature } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
-import { replicateOperatorEntry } from '../../core/replicated/operator-entry.js';
+import { replicateOperatorEntry } from '@starling/telemetry/replicated/operator-entry';
 import { readPageUrl } from './addresses.js';
 import { type PageAddress, pageAddressCodec, pageEntryKey, pageKind } from './page-record.js';
 

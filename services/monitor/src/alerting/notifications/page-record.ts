@@ -1,7 +1,7 @@
 /** The wire format of the address of the web UI that an operator has signed (PROTOCOL 6.13). */
-import { codecOf, field } from '../../records/fields.js';
-import { type ReplicatedKind, replicatedKind } from '../../core/replicated/entries.js';
-import { firstItems } from '../../records/shrinking.js';
+import { codecOf, field } from '@starling/telemetry/records/fields';
+import { type ReplicatedKind, replicatedKind } from '@starling/telemetry/replicated/entries';
+import { firstItems } from '@starling/telemetry/records/shrinking';
 
 export interface PageAddress {
   /** The address for the links in messages, as in `STARLING_NOTIFY_PAGE_URL`. */

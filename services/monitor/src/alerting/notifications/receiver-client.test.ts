@@ -5,7 +5,7 @@ import { AddressMemory } from '@starling/runtime';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { createTestAuthority } from '../../../../../test/support/authority.js';
 import { serveMail } from '../../../../../test/support/mail-server.js';
-import { MemoryDirectory, VirtualTime } from '../../platform/virtual-time.fixture.js';
+import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { readSink } from './addresses.js';
 import { reaches } from './reach.js';
 import { openReceiverClient } from './receiver-client.js';

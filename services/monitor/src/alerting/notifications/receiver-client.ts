@@ -1,7 +1,7 @@
 /** Delivers a notification over HTTP or SMTP, with the configured extra headers and CA certificates. */
 import { isLoopbackName } from '@starling/contract';
 import { type AddressMemory, readTextFile } from '@starling/runtime';
-import { FeatureStartError } from '../../core/base/feature.js';
+import { FeatureStartError } from '@starling/telemetry/feature/feature';
 import { DeliveryError } from './delivery-queue.js';
 import { type HeadersByName, parseHeaders } from './headers-file.js';
 import { isPrivateAddress } from '../../platform/probes/address-guard.js';

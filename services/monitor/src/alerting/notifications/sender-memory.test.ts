@@ -1,6 +1,6 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { ephemeralKind } from '../../core/ephemeral.js';
+import { ephemeralKind } from '@starling/telemetry/members/ephemeral/record';
 import { finderViewOf } from '../../core/finder.js';
 import { notificationsKind, receiversKind } from '../../records/notification-records.js';
 import { noLosses } from './lost-senders-record.js';

@@ -7,13 +7,13 @@
  * the names over.
  */
 import { isExpected, minuteMs, type NodeStatus } from '@starling/contract';
-import { mayVanish } from '../../core/ephemeral.js';
+import { mayVanish } from '@starling/telemetry/members/ephemeral/record';
 import type { FeatureContext, RunningFeature } from '../../core/feature.js';
 import { currentViewOf, type FinderView } from '../../core/finder.js';
-import { type StateDeclaration, stored } from '../../core/state.js';
+import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { notificationsKind, receiversKind } from '../../records/notification-records.js';
 import { type Loss, type Losses, lostSendersKind, maxLosses, noLosses } from './lost-senders-record.js';
-import { isPresent } from '../../core/find-node.js';
+import { isPresent } from '@starling/telemetry/members/find-node';
 
 interface KnownSender {
   /** The node's id. It is empty for a sender that this node knows only from the record of another node. */

@@ -4,7 +4,7 @@
  */
 import { type Finding, raisesAlert } from '@starling/contract';
 import { isHarm } from '../../core/finding-kinds.js';
-import { type StateDeclaration, stored } from '../../core/state.js';
+import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import type { Receipt } from '../../records/receipts.js';
 import type { QueuedItem } from './delivery-queue.js';
 import { type CountsByKey, keyOf } from './told-counts.js';

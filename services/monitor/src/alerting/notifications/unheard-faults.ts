@@ -10,7 +10,7 @@ import type { FindingResults } from '../../core/needs.js';
 import type { PolicyInForce } from '../../core/policy/policy.js';
 import { isSelected } from '../../core/policy/selector.js';
 import { cutKind, maxUnheardFaults, type UnheardFault } from '../../records/cut-record.js';
-import { derived } from '../../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 import { notificationsKind } from '../../records/notification-records.js';
 import { isHeard } from '../../records/side.js';
 import { needsLine } from './broken-line.js';

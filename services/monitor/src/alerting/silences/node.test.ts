@@ -7,8 +7,8 @@ import { allExceptions } from '../../core/exceptions.js';
 import type { PolicyInForce } from '../../core/policy/policy.js';
 import { finderViewOf } from '../../core/finder.js';
 import { notificationsKind } from '../../records/notification-records.js';
-import { createSigner, hourMs } from '../../core/replicated/replicated.fixture.js';
-import { MemoryDirectory, VirtualTime } from '../../platform/virtual-time.fixture.js';
+import { createSigner, hourMs } from '../../../../telemetry/src/replicated/replicated.fixture.js';
+import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { silencesFeature } from './node.js';
 import { silencesKind } from './record.js';
 

@@ -26,7 +26,7 @@ import type { Needs } from '../../core/needs.js';
 import { currentViewOf, type Finder } from '../../core/finder.js';
 import { agreedEntrances } from '../../records/entrances/agreed.js';
 import { allFormerNamesOf } from '../../records/entrances/former-names.js';
-import { majorityClockOf, replicateMemberEntries } from '../../core/replicated/member-entries.js';
+import { majorityClockOf, replicateMemberEntries } from '@starling/telemetry/replicated/member-entries';
 import { acknowledgementCheckMs, Acknowledgements } from './acknowledgements.js';
 import { MuteAnnouncements, SilenceAnnouncements } from './announcements.js';
 import { watchForClockJump } from './clock-jumps.js';

@@ -1,8 +1,8 @@
 /** The wire format of silences, which mute the notifications about some findings for a time (PROTOCOL 4.15). */
 import { type ApiClient, maxTimeMs, type Person, personSources, printable } from '@starling/contract';
 import { fromHex, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
-import { replicatedKind } from '../../core/replicated/entries.js';
-import { firstItems } from '../../records/shrinking.js';
+import { replicatedKind } from '@starling/telemetry/replicated/entries';
+import { firstItems } from '@starling/telemetry/records/shrinking';
 
 export const maxSilenceMs = 7 * 86_400_000;
 /** Maximum size of each text in a silence, in bytes of UTF-8. */

@@ -2,7 +2,7 @@
 import { joinsOneService, placesOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
-import { nodeById } from '../find-node.js';
+import { nodeById } from '@starling/telemetry/members/find-node';
 import {
   type GraphPart,
   type Need,

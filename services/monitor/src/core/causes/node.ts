@@ -13,10 +13,10 @@
  * graph.
  */
 import type { Feature } from '../feature.js';
-import type { NoSettings } from '../base/feature.js';
+import type { NoSettings } from '@starling/telemetry/feature/feature';
 import type { Needs } from '../needs.js';
 import { finderViewOf } from '../finder.js';
-import { findNode } from '../find-node.js';
+import { findNode } from '@starling/telemetry/members/find-node';
 import { declaredPart } from './declared.js';
 import { withCommonFaults } from './everywhere.js';
 import { listGraph } from './listing.js';

@@ -2,7 +2,7 @@
 import { factsOf, type Finding, incidentIdOf, type Lead, startMsOf } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import { isAbsence, isHarm, isOutage, kindOf } from '../finding-kinds.js';
-import { ClockSteps } from '../../platform/clock-steps.js';
+import { ClockSteps } from '@starling/telemetry/machine/clock-steps';
 import { compareBadness, type LoggedIncident, withTextOf } from './incident.js';
 import { LiveIncidents } from './live-incidents.js';
 import { type Problem, rootOf } from './problem.js';

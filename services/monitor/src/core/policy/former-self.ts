@@ -8,7 +8,7 @@
 import { listOf, qualifiedNameOf } from '@starling/contract';
 import type { FeatureContext } from '../feature.js';
 import { rulesKind } from '../rules/rules-record.js';
-import { type StateDeclaration, stored } from '../state.js';
+import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import type { Policy } from './policy.js';
 import { type Loss, policyStatusKind } from './record.js';
 import { isSelected } from './selector.js';

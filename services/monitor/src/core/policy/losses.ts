@@ -7,7 +7,7 @@
 import { happened, inState, listOf } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
 import type { KeptEntry } from '@starling/network/replicated';
-import type { Lapse } from '../base/needs.js';
+import type { Lapse } from '@starling/telemetry/feature/needs';
 import type { FinderView, FindingDraft } from '../finder.js';
 import { describeLostItems } from './lost-items.js';
 import { policyVersionOf, unpackPolicy } from './packing.js';

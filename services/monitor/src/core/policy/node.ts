@@ -20,9 +20,9 @@ import { readOneOf, readPath, readText, setting, type ValidSettingValues } from 
 import { hasCrossed } from './ancestry.js';
 import { checkSettings, requestsPublicSites } from './check-settings.js';
 import type { FeatureContext, Provider } from '../feature.js';
-import type { Lapse } from '../base/needs.js';
+import type { Lapse } from '@starling/telemetry/feature/needs';
 import type { Needs } from '../needs.js';
-import { replicate } from '../replicated/node.js';
+import { replicate } from '@starling/telemetry/replicated/node';
 import { watchFile } from '../watch-file.js';
 import { DoubtWatcher, policyFindings } from './findings.js';
 import { followFormerSelf } from './former-self.js';
@@ -32,7 +32,7 @@ import { maxPolicyBytes, policyVersionOf, unpackPolicy } from './packing.js';
 import { type Loss, policyEntryKey, policyKind, type PolicyStatus, policyStatusKind } from './record.js';
 import { ruleSettingsOf } from './rule-settings.js';
 import type { Finder } from '../finder.js';
-import { derived } from '../../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 
 const settings = {
   ...operatorKeySettings,

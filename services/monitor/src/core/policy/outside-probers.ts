@@ -1,6 +1,6 @@
 /** Chooses the nodes that request the public names of a cluster's sites, among the nodes whose owner has consented. */
 import type { NodeId } from '@starling/gossip/format';
-import { derived } from '../../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 import type { AgreedEntrance } from '../../records/entrances/agreed.js';
 import { workloadsKind } from '../../records/kubernetes/workloads-record.js';
 import type { FinderView } from '../finder.js';

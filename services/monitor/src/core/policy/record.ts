@@ -1,8 +1,8 @@
 /** Wire formats (PROTOCOL 4.21): the signed policy, and each node's report of which policy version it runs. */
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
-import type { RecordKind } from '../../records/record-kind.js';
-import { field } from '../../records/fields.js';
-import { replicatedKind } from '../replicated/entries.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { field } from '@starling/telemetry/records/fields';
+import { replicatedKind } from '@starling/telemetry/replicated/entries';
 
 export const policyEntryKey = 'policy';
 /** Maximum size of a compressed policy. With its signature and in base64url, the policy must fit in a URL of 8 kB. */

@@ -3,12 +3,12 @@
  * values that the other nodes publish, stores these values, and hands them on (handover.ts).
  */
 import { machinesKind } from '../../records/kubernetes/machines-record.js';
-import type { RecordKind } from '../../records/record-kind.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import type { FeatureContext } from '../feature.js';
 import type { Needs } from '../needs.js';
-import type { StateDeclaration } from '../state.js';
+import type { StateDeclaration } from '@starling/telemetry/feature/state';
 import { confirmedEntries } from './confirmed-entries.js';
-import { ofCluster } from './handover.js';
+import { ofCluster } from '@starling/telemetry/replicated/handover';
 
 export interface UsualValue<Usual> {
   readonly name: string;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { certificateReading, expiryFactsOf, gatewayCertificateReading, readValidity } from './certificates.js';
 import { conditionsFeature } from './node.js';
-import { conditionsKind } from './record.js';
+import { conditionsKind } from '@starling/telemetry/records/conditions';
 import type { RunningFeature } from '../feature.js';
 import { contextOf, settingsOf } from '../context.fixture.js';
 

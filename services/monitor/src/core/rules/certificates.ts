@@ -10,9 +10,9 @@ import type { MetricDefinition, Now } from '@starling/gossip';
 import type { ValidityPeriod } from '@starling/gossip/format';
 import { readText, setting } from '@starling/runtime';
 import type { Authority } from '@starling/runtime/certificates';
-import type { OwnNode, Reading } from '../base/feature.js';
+import type { OwnNode, Reading } from '@starling/telemetry/feature/feature';
 import type { FileContent } from '../watch-file.js';
-import type { Explanation } from './record.js';
+import type { Explanation } from '@starling/telemetry/records/conditions';
 
 type OwnCertificate = ReturnType<OwnNode['certificate']>;
 type CertificateHolder = Pick<OwnNode, 'certificate' | 'renewalObstacle'>;

@@ -2,7 +2,7 @@ import { type MetricDefinition, type Now, seededRandom } from '@starling/gossip'
 import { expect, it } from 'vitest';
 import { repetitions } from '../../../../../test/support/repetitions.js';
 import { ConditionMonitor } from './condition-monitor.js';
-import type { Reading } from '../base/feature.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
 import { readRules } from './rules-file.js';
 import { defaultRules, type Rules } from './rules.js';
 

@@ -4,9 +4,9 @@
 import { groupBy } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
 import { isExplanationOf } from '../../records/earlier-texts.js';
-import type { Reading } from '../base/feature.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
 import { ruleOf, withoutParts, withOverflow, worstFirst } from './overflow.js';
-import type { Condition, ExplainingFacts, Explanation } from './record.js';
+import type { Condition, ExplainingFacts, Explanation } from '@starling/telemetry/records/conditions';
 import { faultMetrics, type Rule, type Rules } from './rules.js';
 import { type SavedSeries, WatchedRule } from './watched-rule.js';
 import type { Withdrawal, WithdrawalReason } from './withdrawals.js';

@@ -2,10 +2,10 @@
  * The facts of a node's conditions (PROTOCOL 4.8). The node takes them from the words that it has added itself, which no
  * rule can change. They have a record of their own, because release 0.9.0 rejects a longer record of conditions.
  */
-import type { RecordKind } from '../../records/record-kind.js';
-import { codecOf, field } from '../../records/fields.js';
-import { type Condition, type NamedFacts, publishedId } from './record.js';
-import { firstItems } from '../../records/shrinking.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field } from '@starling/telemetry/records/fields';
+import { type Condition, type NamedFacts, publishedId } from '@starling/telemetry/records/conditions';
+import { firstItems } from '@starling/telemetry/records/shrinking';
 
 export interface ConditionFacts extends Required<Pick<Condition, 'id' | 'isTimeout' | 'culprit'>> {
   /** The facts for the statement. Stored bundles up to 0.5.0 lack these facts. */

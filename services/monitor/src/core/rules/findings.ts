@@ -5,7 +5,7 @@ import { kindOf } from '../finding-kinds.js';
 import type { FinderView, FindingDraft } from '../finder.js';
 import { conditionFactsKind, namedFactsOf } from './facts.js';
 import { ruleOf } from './overflow.js';
-import type { NamedFacts } from './record.js';
+import type { NamedFacts } from '@starling/telemetry/records/conditions';
 import { quietOf } from '../quiet.js';
 
 export function conditionFindings({ nodes, localTime, record, nameOf }: FinderView): FindingDraft[] {

@@ -1,12 +1,12 @@
 /** Evaluates one threshold rule for one metric series, and decides whether the rule fires. */
 import { formatMetric, formatSpan, formatTimestamp, unixSecondsOf } from '@starling/contract';
 import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
-import { ClockSteps } from '../../platform/clock-steps.js';
+import { ClockSteps } from '@starling/telemetry/machine/clock-steps';
 import { kindOf } from '../finding-kinds.js';
-import type { Reading } from '../base/feature.js';
-import { Total } from '../increase.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
+import { Total } from '@starling/telemetry/measuring/increase';
 import { Latch } from './latch.js';
-import type { Condition, NamedFacts } from './record.js';
+import type { Condition, NamedFacts } from '@starling/telemetry/records/conditions';
 import type { Measure, Rule } from './rules.js';
 import { attributeOf } from './selection.js';
 import { TimeWindow } from './time-window.js';

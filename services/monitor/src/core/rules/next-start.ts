@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { type MetricDefinition, type Now, truncateText } from '@starling/gossip';
-import type { Reading } from '../base/feature.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
 import { Sustained } from '../../platform/sustained.js';
 
 const metric: MetricDefinition = {

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { contextOf, settingsOf } from '../context.fixture.js';
-import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
-import { MemoryDirectory } from '../../platform/virtual-time.fixture.js';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
+import { MemoryDirectory } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { conditionsFeature } from './node.js';
-import { conditionsKind } from './record.js';
+import { conditionsKind } from '@starling/telemetry/records/conditions';
 
 const queueRule = (above: number): string => JSON.stringify({ queue: { metric: 'queue', above, text: 'It is long' } });
 const queue = { metric: { name: 'queue', attributes: {}, unit: '', type: 'gauge', exponent: 0 }, value: 5 } as const;

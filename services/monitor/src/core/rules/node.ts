@@ -14,11 +14,11 @@ import type { MetricDefinition, Now } from '@starling/gossip';
 import type { ValidityPeriod } from '@starling/gossip/format';
 import { readPath, setting, type ValidSettingValues } from '@starling/runtime';
 import type { FeatureContext, Provider } from '../feature.js';
-import { FeatureStartError, type Reading } from '../base/feature.js';
+import { FeatureStartError, type Reading } from '@starling/telemetry/feature/feature';
 import type { Needs } from '../needs.js';
-import { findNode } from '../find-node.js';
-import type { SeriesReading, StoredSeries } from '../series.js';
-import type { State } from '../state.js';
+import { findNode } from '@starling/telemetry/members/find-node';
+import type { SeriesReading, StoredSeries } from '@starling/telemetry/series/series';
+import type { State } from '@starling/telemetry/feature/state';
 import { watchFile } from '../watch-file.js';
 import {
   certificateMetric,
@@ -34,7 +34,7 @@ import { type ConditionChanges, ConditionMonitor, type SavedConditions } from '.
 import { conditionFactsKind, factsOf } from './facts.js';
 import { conditionFindings } from './findings.js';
 import { NextStart } from './next-start.js';
-import { type Condition, conditionsKind } from './record.js';
+import { type Condition, conditionsKind } from '@starling/telemetry/records/conditions';
 import { recordedReadings } from './recorded-readings.js';
 import { reportOtherRules, reportOwnRules, summarizeRules } from './rule-report.js';
 import { type RuleSummaries, rulesKind } from './rules-record.js';
@@ -42,7 +42,7 @@ import { RulesSource } from './rules-source.js';
 import { conditionsFile, withoutEarlierLoad } from './saved-conditions.js';
 import { unmatchedRuleFindings } from './unmatched-rules.js';
 import { RecentWithdrawals, withdrawalsKind, withdrawalTexts } from './withdrawals.js';
-import { derived } from '../../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 
 const settings = {
   ...renewalSettings,

@@ -1,7 +1,7 @@
 /** Lets the rules evaluate the series that features hand to the recorder, such as the memory of a service. */
 import type { MetricDefinition } from '@starling/gossip';
-import type { Reading } from '../base/feature.js';
-import type { SeriesMetric, SeriesReading } from '../series.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
+import type { SeriesMetric, SeriesReading } from '@starling/telemetry/series/series';
 import type { Rules } from './rules.js';
 
 const sources: readonly string[] = ['recorded series'];

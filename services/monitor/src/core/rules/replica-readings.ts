@@ -1,6 +1,6 @@
 /** Lets a rule evaluate each container or pod of a service, so that the placement of pods does not decide whether it fires. */
 import { replicaLabel } from '@starling/contract';
-import type { Reading } from '../base/feature.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
 import type { Rule } from './rules.js';
 
 export function evaluatesReplicas({ where = {} }: Rule): boolean {

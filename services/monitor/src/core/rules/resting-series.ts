@@ -4,7 +4,7 @@
  */
 import { replicaLabel } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
-import type { SeriesMetric } from '../series.js';
+import type { SeriesMetric } from '@starling/telemetry/series/series';
 import type { Rule } from './rules.js';
 import { selects } from './selection.js';
 

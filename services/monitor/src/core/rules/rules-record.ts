@@ -1,9 +1,9 @@
 /**
  * The wire format in which a node lists its rules and how many series each rule matches (record kind 20, PROTOCOL 4.8).
  */
-import { codecOf, field } from '../../records/fields.js';
-import type { RecordKind } from '../../records/record-kind.js';
-import { countingOmitted, firstItemsOf } from '../../records/shrinking.js';
+import { codecOf, field } from '@starling/telemetry/records/fields';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { countingOmitted, firstItemsOf } from '@starling/telemetry/records/shrinking';
 
 export interface RuleSummary {
   readonly name: string;

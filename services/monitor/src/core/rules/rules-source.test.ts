@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { systemError } from '../../platform/machine/memory-host.fixture.js';
+import { systemError } from '../../../../telemetry/src/machine/memory-host.fixture.js';
 import type { FileContent } from '../watch-file.js';
 import { RulesSource } from './rules-source.js';
 

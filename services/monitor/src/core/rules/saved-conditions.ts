@@ -1,9 +1,9 @@
 /** The file `conditions.json`, which preserves firing conditions and the list of watched series across a restart. */
 import { kindOf } from '../finding-kinds.js';
-import { type StateDeclaration, stored } from '../state.js';
+import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import type { SavedConditions } from './condition-monitor.js';
 import { ruleOf } from './overflow.js';
-import { type Condition, severities } from './record.js';
+import { type Condition, severities } from '@starling/telemetry/records/conditions';
 
 const { text, number, list, object, orNull } = stored;
 const filledText = { type: 'string', pattern: '[^]' } as const;

@@ -2,8 +2,8 @@
 import { withoutTag } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
 import { labelWithoutSecrets, quoteLabel } from '../../platform/foreign-text/labels.js';
-import { writtenLabelsOf } from '../masked-labels.js';
-import { selectingValuesOf } from '../series.js';
+import { writtenLabelsOf } from './masked-labels.js';
+import { selectingValuesOf } from '@starling/telemetry/series/series';
 import type { AttributeFilter, Rule } from './rules.js';
 
 type Attributes = MetricDefinition['attributes'];

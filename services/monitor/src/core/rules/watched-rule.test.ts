@@ -1,15 +1,15 @@
 /** These tests follow rules from a rules file, through metric readings, to the published alerts. */
 import type { MetricDefinition } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
-import type { Reading } from '../base/feature.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
 import { finderViewOf, type NetworkSnapshot } from '../finder.js';
 import { ConditionMonitor, type MonitorOptions } from './condition-monitor.js';
 import { certificateReading } from './certificates.js';
-import { type Condition, decodeConditions, encodeConditions } from './record.js';
+import { type Condition, decodeConditions, encodeConditions } from '@starling/telemetry/records/conditions';
 import { reportOtherRules, reportOwnRules, summarizeRules } from './rule-report.js';
 import { readRules } from './rules-file.js';
 import { rulesKind } from './rules-record.js';
-import { parseState } from '../state.js';
+import { parseState } from '@starling/telemetry/feature/state';
 import { conditionsFile } from './saved-conditions.js';
 import { unmatchedRuleFindings } from './unmatched-rules.js';
 

@@ -1,11 +1,11 @@
 /** Tracks one rule with all its series, including series that have vanished. */
 import { formatTimestamp } from '@starling/contract';
 import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
-import { isOfApplication } from '../application-source.js';
-import type { Reading } from '../base/feature.js';
-import { writtenLabelsOf } from '../masked-labels.js';
+import { isOfApplication } from '@starling/telemetry/measuring/application-source';
+import type { Reading } from '@starling/telemetry/feature/feature';
+import { writtenLabelsOf } from './masked-labels.js';
 import { Judgement, type JudgementState } from './judgement.js';
-import type { Condition } from './record.js';
+import type { Condition } from '@starling/telemetry/records/conditions';
 import { isRecorded } from './recorded-readings.js';
 import { evaluatesReplicas, readingsOfReplicas } from './replica-readings.js';
 import type { Rule } from './rules.js';

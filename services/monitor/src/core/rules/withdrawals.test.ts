@@ -5,7 +5,7 @@
 import type { MetricDefinition } from '@starling/gossip';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
-import type { Reading } from '../base/feature.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
 import { sentenceOf } from '../../alerting/notifications/message.js';
 import { SenderNetwork } from '../../alerting/notifications/notifier.fixture.js';
 import { ConditionMonitor } from './condition-monitor.js';

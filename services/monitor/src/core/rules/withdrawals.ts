@@ -3,9 +3,9 @@
  * message may call such a condition resolved (PROTOCOL 4.8).
  */
 import { encodeUtf8 } from '@starling/gossip/format';
-import type { RecordKind } from '../../records/record-kind.js';
-import { codecOf, field } from '../../records/fields.js';
-import { publishedId } from './record.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field } from '@starling/telemetry/records/fields';
+import { publishedId } from '@starling/telemetry/records/conditions';
 
 const reasons = ['rule-changed', 'unmeasured', 'check-removed', 'unwatched', 'became-usual'] as const;
 

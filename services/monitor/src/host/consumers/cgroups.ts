@@ -1,7 +1,7 @@
 /** Reads the resource usage of a control group, for cgroup v1 and v2. All values include the group's children. */
-import { fieldOf } from '../../platform/machine/files.js';
-import type { Machine } from '../../platform/machine/machine.js';
-import { hierarchyOf } from '../../platform/machine/workloads.js';
+import { fieldOf } from '@starling/telemetry/machine/files';
+import type { Machine } from '@starling/telemetry/machine/machine';
+import { hierarchyOf } from '@starling/telemetry/machine/workloads';
 
 export interface Usage {
   readonly cpuSeconds: number;

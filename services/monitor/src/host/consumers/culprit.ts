@@ -3,11 +3,11 @@
  * usage.
  */
 import { formatMetric } from '@starling/contract';
-import type { Reading } from '../../core/base/feature.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
 import type { Resource, TopConsumers } from './record.js';
-import { parseCpuSeconds, parseMemory } from '../../platform/machine/proc.js';
-import type { Machine } from '../../platform/machine/machine.js';
-import type { ExplainingFacts } from '../../core/rules/record.js';
+import { parseCpuSeconds, parseMemory } from '@starling/telemetry/machine/proc';
+import type { Machine } from '@starling/telemetry/machine/machine';
+import type { ExplainingFacts } from '@starling/telemetry/records/conditions';
 
 /** The whole machine's usage: CPUs, bytes of memory, and bytes of I/O per second. A value is 0 if it is unknown. */
 export interface MachineUsage extends Readonly<Record<Resource, number>> {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
 import { FailedUnits } from './failed-units.js';
 
 /** Returns a function that scans while the given units have failed, or while `systemctl` fails with the given error. */

@@ -2,13 +2,13 @@
  * Reports the failed systemd units. A stop that somebody asked for and a command under `systemd-run` are no failures. Units that
  * also fail on healthy machines have a metric of their own, whose rule sends no notification.
  */
-import type { Reading } from '../../core/base/feature.js';
-import { gauge } from '../../core/series.js';
-import { endingOfUnit } from '../../platform/machine/endings.js';
-import type { Systemd, UnitProperties, Units } from '../../platform/machine/systemd.js';
-import { publicUnitName, purposeOf } from '../../platform/machine/unit-names.js';
-import { describeResult } from '../../platform/machine/unit-results.js';
-import type { ExplainingFacts } from '../../core/rules/record.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
+import { gauge } from '@starling/telemetry/series/series';
+import { endingOfUnit } from '@starling/telemetry/machine/endings';
+import type { Systemd, UnitProperties, Units } from '@starling/telemetry/machine/systemd';
+import { publicUnitName, purposeOf } from '@starling/telemetry/machine/unit-names';
+import { describeResult } from '@starling/telemetry/machine/unit-results';
+import type { ExplainingFacts } from '@starling/telemetry/records/conditions';
 
 /**
  * Maximum number of failed units that are reported by name. Each becomes an alert, and a node publishes only 16 alerts.

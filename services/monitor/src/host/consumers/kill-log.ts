@@ -3,10 +3,10 @@
  * separately.
  */
 import type { MetricDefinition } from '@starling/gossip';
-import type { Reading } from '../../core/base/feature.js';
-import { formatLimit } from '../../platform/machine/unit-results.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
+import { formatLimit } from '@starling/telemetry/machine/unit-results';
 import type { Kill } from './oom-kills.js';
-import type { ExplainingFacts } from '../../core/rules/record.js';
+import type { ExplainingFacts } from '@starling/telemetry/records/conditions';
 
 interface TimedKill extends Kill {
   readonly atMs: number;

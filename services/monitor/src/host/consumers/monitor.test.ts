@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { MachineTree } from '../../platform/machine/machine-tree.fixture.js';
-import { VirtualTime } from '../../platform/virtual-time.fixture.js';
+import { MachineTree } from '../../../../telemetry/src/machine/machine-tree.fixture.js';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { ConsumerMonitor } from './monitor.js';
 
 const [MiB, GiB] = [2 ** 20, 2 ** 30];

@@ -1,17 +1,17 @@
 /** Measures which workloads use the most CPU, memory and I/O, counts OOM kills, and words the results for alerts. */
 import type { Now } from '@starling/gossip';
-import type { Reading } from '../../core/base/feature.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
 import { describeCulprit, type MachineUsage, UsageMeter } from './culprit.js';
 import { MemoryGrowth } from './growth.js';
 import { KillLog } from './kill-log.js';
 import { type Kill, type MachineKills, withUnitResults } from './oom-kills.js';
 import type { Consumer, Resource, TopConsumers } from './record.js';
 import { type Scan, Scanner } from './scanner.js';
-import { orUnknown } from '../../platform/machine/errors.js';
-import { fieldOf } from '../../platform/machine/files.js';
-import type { Machine } from '../../platform/machine/machine.js';
-import { isDeletedPod, manyWorkloads } from '../../platform/machine/workloads.js';
-import type { ExplainingFacts } from '../../core/rules/record.js';
+import { orUnknown } from '@starling/telemetry/machine/errors';
+import { fieldOf } from '@starling/telemetry/machine/files';
+import type { Machine } from '@starling/telemetry/machine/machine';
+import { isDeletedPod, manyWorkloads } from '@starling/telemetry/machine/workloads';
+import type { ExplainingFacts } from '@starling/telemetry/records/conditions';
 
 /**
  * Minimum time between two scans of the workloads. Rates need time to be measured, and several alerts may fire at once.

@@ -10,10 +10,10 @@
  * save traffic, a node publishes its top consumers and its list of services (services.ts) only while a user is
  * looking at that node.
  */
-import { noteBlindSpot } from '../../core/blind-spots.js';
+import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import type { Feature } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
-import { scanIntervalMs } from '../../platform/machine/machine.js';
+import { scanIntervalMs } from '@starling/telemetry/machine/machine';
 import { failedUnitMetric, FailedUnits, unmeasuredReading } from './failed-units.js';
 import { ConsumerMonitor, minIntervalMs } from './monitor.js';
 import { consumersKind, type TopConsumers } from './record.js';
@@ -22,7 +22,7 @@ import { listHostServices } from './service-listing.js';
 import { addServiceMetrics, ServiceSeries } from './service-series.js';
 import { knownServices, publishServices } from './services.js';
 import { currentViewOf } from '../../core/finder.js';
-import { consumerSettings as settings, publishesNames } from '../../platform/machine/settings.js';
+import { consumerSettings as settings, publishesNames } from '@starling/telemetry/machine/settings';
 
 /**
  * How long an OOM kill at a container's or service's memory limit is reported by default. The rule `out-of-memory` can

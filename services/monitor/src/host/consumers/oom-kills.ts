@@ -1,9 +1,9 @@
 /**
  * Decides which workload an OOM kill hit, and whether the machine ran out of memory or the workload reached its limit.
  */
-import type { Units } from '../../platform/machine/systemd.js';
-import { publicUnitName, purposeOf } from '../../platform/machine/unit-names.js';
-import { endedAtMs, memoryLimitOf } from '../../platform/machine/unit-results.js';
+import type { Units } from '@starling/telemetry/machine/systemd';
+import { publicUnitName, purposeOf } from '@starling/telemetry/machine/unit-names';
+import { endedAtMs, memoryLimitOf } from '@starling/telemetry/machine/unit-results';
 import type { GroupUsage, MemoryEvents } from './cgroups.js';
 
 export interface Victim {

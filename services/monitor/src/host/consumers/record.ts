@@ -1,6 +1,6 @@
 /** The wire format of a machine's largest users of CPU, memory and disk I/O (record kind 1030, PROTOCOL 4.16). */
-import type { RecordKind } from '../../records/record-kind.js';
-import { codecOf, type Field, field } from '../../records/fields.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
 
 export type Resource = 'cpu' | 'memory' | 'io';
 

@@ -6,8 +6,8 @@ import { type Cgroups, type GroupUsage, type MemoryEvents, openCgroups, type Usa
 import { attributeKills, type Kill, type KillEvidence, type MachineKills } from './oom-kills.js';
 import { LooseProcesses } from './processes.js';
 import { type Consumer, maxConsumers, type Resource } from './record.js';
-import type { Machine } from '../../platform/machine/machine.js';
-import type { Workload } from '../../platform/machine/workloads.js';
+import type { Machine } from '@starling/telemetry/machine/machine';
+import type { Workload } from '@starling/telemetry/machine/workloads';
 
 export interface Scan {
   /**

@@ -1,7 +1,7 @@
 /** Answers `GET /v1/services` from the records of all hosts. */
 import { type HostServicesResponse, printable } from '@starling/contract';
 import type { FinderView } from '../../core/finder.js';
-import { findNode } from '../../core/find-node.js';
+import { findNode } from '@starling/telemetry/members/find-node';
 import { historyMinutes, servicesKind } from './services-record.js';
 
 const maxMachines = 100;

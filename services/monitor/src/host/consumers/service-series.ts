@@ -4,10 +4,10 @@
  */
 import { decodeContainer, decodeUnit } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/runtime/http';
-import type { ReplicaValue, SeriesMetric, SeriesReading } from '../../core/series.js';
-import { workloadOfPod } from '../../platform/kubernetes/pod-names.js';
-import type { ListedContainer } from '../../platform/machine/engine-api.js';
-import { purposeOf, serviceNameOf } from '../../platform/machine/unit-names.js';
+import type { ReplicaValue, SeriesMetric, SeriesReading } from '@starling/telemetry/series/series';
+import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
+import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
+import { purposeOf, serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import type { ServiceUsage } from './scanner.js';
 
 const cpuMetric = 'starling.service.cpu.time';

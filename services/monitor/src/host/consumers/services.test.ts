@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { newRun } from '../../platform/machine/container-runs.js';
-import { parseContainers } from '../../platform/machine/engine-api.js';
+import { newRun } from '@starling/telemetry/machine/container-runs';
+import { parseContainers } from '@starling/telemetry/machine/engine-api';
 import { serviceRows } from './services.js';
 
 it('the list has containers and services with their usage, the failed ones first, and no pods or housekeeping', () => {

@@ -1,10 +1,10 @@
 /** Lists the containers and the systemd services of this machine for its page. */
 import type { FeatureContext } from '../../core/feature.js';
-import type { ContainerRun } from '../../platform/machine/container-runs.js';
-import { endingOfContainer } from '../../platform/machine/endings.js';
-import type { ListedContainer } from '../../platform/machine/engine-api.js';
-import type { Units } from '../../platform/machine/systemd.js';
-import { isContainerUnit, publicUnitName, purposeOf } from '../../platform/machine/unit-names.js';
+import type { ContainerRun } from '@starling/telemetry/machine/container-runs';
+import { endingOfContainer } from '@starling/telemetry/machine/endings';
+import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
+import type { Units } from '@starling/telemetry/machine/systemd';
+import { isContainerUnit, publicUnitName, purposeOf } from '@starling/telemetry/machine/unit-names';
 import type { RunHistory } from './run-history.js';
 import type { ServiceUsage } from './scanner.js';
 import { maxServiceRows, type ServiceRow, servicesKind } from './services-record.js';

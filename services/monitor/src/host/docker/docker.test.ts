@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Finding, firstCommandOf } from '@starling/contract';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { type ContainerRun, runAfter, runAsListed } from '../../platform/machine/container-runs.js';
-import { endingOfContainer } from '../../platform/machine/endings.js';
-import { parseContainers, parseEvent, parseLog } from '../../platform/machine/engine-api.js';
-import { openSystemHost } from '../../platform/machine/system-host.js';
+import { type ContainerRun, runAfter, runAsListed } from '@starling/telemetry/machine/container-runs';
+import { endingOfContainer } from '@starling/telemetry/machine/endings';
+import { parseContainers, parseEvent, parseLog } from '@starling/telemetry/machine/engine-api';
+import { openSystemHost } from '@starling/telemetry/machine/system-host';
 import { faultOf } from './faults.js';
 
 const labels = (service: string, number = '1') => ({

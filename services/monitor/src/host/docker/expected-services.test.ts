@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { type ContainerRun, newRun, runAsListed } from '../../platform/machine/container-runs.js';
-import { parseContainers } from '../../platform/machine/engine-api.js';
+import { type ContainerRun, newRun, runAsListed } from '@starling/telemetry/machine/container-runs';
+import { parseContainers } from '@starling/telemetry/machine/engine-api';
 import { afterBoot, ExpectedServices } from './expected-services.js';
 
 /** Each word is the state of a service in the engine's list, and the way in which its run has ended. */

@@ -5,9 +5,9 @@
  */
 import { groupBy } from '@starling/contract';
 import type { ContainerAbsence } from '../../records/container-states.js';
-import { type ContainerRun, isServiceRun } from '../../platform/machine/container-runs.js';
-import { endingOfContainer } from '../../platform/machine/endings.js';
-import type { ListedContainer } from '../../platform/machine/engine-api.js';
+import { type ContainerRun, isServiceRun } from '@starling/telemetry/machine/container-runs';
+import { endingOfContainer } from '@starling/telemetry/machine/endings';
+import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
 
 /** Times are Unix times. */
 export interface ExpectedService {

@@ -3,9 +3,9 @@ import { happened, inState, listOf, type Statement, timeless, withRemark } from 
 import { type GraphSource, subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
 import { type ContainerAbsence, type ContainerFault, containerStatesKind } from '../../records/container-states.js';
-import { type ContainerRun, type Exit, isServiceRun, longRunMs } from '../../platform/machine/container-runs.js';
-import { endingOfContainer } from '../../platform/machine/endings.js';
-import { serviceNameOf } from '../../platform/machine/unit-names.js';
+import { type ContainerRun, type Exit, isServiceRun, longRunMs } from '@starling/telemetry/machine/container-runs';
+import { endingOfContainer } from '@starling/telemetry/machine/endings';
+import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import { findRestartLoop } from '../../core/restart-loop.js';
 
 /** An engine reports the end of a container shortly before the stop or the removal that has caused the end. */

@@ -13,20 +13,20 @@
  */
 import type { Task } from '@starling/runtime';
 import type { Feature, FeatureContext, RunningFeature } from '../../core/feature.js';
-import type { Reading } from '../../core/base/feature.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
 import { type ContainerStates, containerStatesKind } from '../../records/container-states.js';
-import type { ContainerRun } from '../../platform/machine/container-runs.js';
-import { orUnknown } from '../../platform/machine/errors.js';
-import { scanIntervalMs } from '../../platform/machine/machine.js';
-import { NetworkNamespaces } from '../../platform/machine/network-namespaces.js';
-import { consumerSettings, graceSettings, publishesNames } from '../../platform/machine/settings.js';
-import { hasListenerIn, readListeners } from '../../platform/machine/sockets.js';
-import { isContainerUnit } from '../../platform/machine/unit-names.js';
-import type { Workload } from '../../platform/machine/workloads.js';
+import type { ContainerRun } from '@starling/telemetry/machine/container-runs';
+import { orUnknown } from '@starling/telemetry/machine/errors';
+import { scanIntervalMs } from '@starling/telemetry/machine/machine';
+import { NetworkNamespaces } from '@starling/telemetry/machine/network-namespaces';
+import { consumerSettings, graceSettings, publishesNames } from '@starling/telemetry/machine/settings';
+import { hasListenerIn, readListeners } from '@starling/telemetry/machine/sockets';
+import { isContainerUnit } from '@starling/telemetry/machine/unit-names';
+import type { Workload } from '@starling/telemetry/machine/workloads';
 import { afterBoot, ExpectedServices } from './expected-services.js';
 import { containerFindings, faultOf, takenPortGraph, unhealthyDelayMs } from './faults.js';
 import { containerRunsFile, type StoredRuns } from './stored.js';
-import { derived } from '../../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 
 const settings = { ...consumerSettings, ...graceSettings } as const;
 

@@ -1,6 +1,6 @@
 /** The file that preserves how containers have ended, because the engine does not say that twice. */
-import type { ContainerRun } from '../../platform/machine/container-runs.js';
-import { type StateDeclaration, stored } from '../../core/state.js';
+import type { ContainerRun } from '@starling/telemetry/machine/container-runs';
+import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import type { ExpectedService } from './expected-services.js';
 
 export interface StoredRuns {

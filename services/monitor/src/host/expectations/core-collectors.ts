@@ -1,7 +1,7 @@
 /** The line that says what is watched begins with CPU, memory and disks. That is true only while their collectors work. */
 import type { GapReasonName } from '@starling/contract';
-import { coreSubjects } from '../../core/blind-spots.js';
-import type { Reading } from '../../core/base/feature.js';
+import { coreSubjects } from '@starling/telemetry/records/blind-spots';
+import type { Reading } from '@starling/telemetry/feature/feature';
 
 /** Returns for each of the three subjects why it is not measured, or null. */
 export function coreObstacles(

@@ -2,11 +2,11 @@
  * Remembers and publishes how the services of a machine ended (PROTOCOL 4.23). An ending outlasts the expectation of its
  * port, because a balancer may go on trying a stopped server for days.
  */
-import type { RecordKind } from '../../records/record-kind.js';
-import { codecOf, field } from '../../records/fields.js';
-import { type ContainerRun, isServiceRun } from '../../platform/machine/container-runs.js';
-import { type Ending, endingOfContainer, endings } from '../../platform/machine/endings.js';
-import { firstItems, isEmptyList } from '../../records/shrinking.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field } from '@starling/telemetry/records/fields';
+import { type ContainerRun, isServiceRun } from '@starling/telemetry/machine/container-runs';
+import { type Ending, endingOfContainer, endings } from '@starling/telemetry/machine/endings';
+import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
 
 export interface ServiceEnding {
   /** The type of the subject in the graph. A container is a `unit`. */

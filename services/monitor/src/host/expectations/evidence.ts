@@ -8,15 +8,15 @@ import type { NodeId } from '@starling/gossip/format';
 import { type GraphSource, subjectId } from '../../core/causes/subject.js';
 import { kindOf } from '../../core/finding-kinds.js';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
-import type { RecordKind } from '../../records/record-kind.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { containerStatesKind } from '../../records/container-states.js';
-import { codecOf, field } from '../../records/fields.js';
-import { serviceNameOf } from '../../platform/machine/unit-names.js';
+import { codecOf, field } from '@starling/telemetry/records/fields';
+import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import { servedPortsKind } from '../../records/served-ports.js';
 import { endingsKind } from './endings.js';
 import { type Expectation, expectationsKind, maxNameBytes } from './record.js';
 import { statementOfRule } from '../../core/rules/findings.js';
-import { firstItems, isEmptyList } from '../../records/shrinking.js';
+import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
 
 /** A cause's index is its number on the wire, so add new causes at the end. */
 const suspectedCauses = [

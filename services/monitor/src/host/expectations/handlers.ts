@@ -11,7 +11,7 @@ import {
 } from '@starling/contract';
 import { flatMapInSlices } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
-import { findNode } from '../../core/find-node.js';
+import { findNode } from '@starling/telemetry/members/find-node';
 import { type Expectation, expectationId, expectationKinds, expectationsKind, retireRequestLimits } from './record.js';
 import { type RetireRequests, retireSubject } from './retire-requests.js';
 

@@ -4,7 +4,7 @@
  */
 import { inState, type Statement } from '@starling/contract';
 import type { FindingKinds, RuleFacts } from '../../core/finding-kind.js';
-import { serviceNameOf } from '../../platform/machine/unit-names.js';
+import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import { quietIf } from '../../core/quiet.js';
 
 export const expectationKinds: FindingKinds = {

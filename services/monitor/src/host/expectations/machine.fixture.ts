@@ -5,17 +5,17 @@ import { kindOf } from '../../core/finding-kinds.js';
 import { ConditionMonitor } from '../../core/rules/condition-monitor.js';
 import { ruleOf } from '../../core/rules/overflow.js';
 import { defaultRules } from '../../core/rules/rules.js';
-import type { Reading } from '../../core/base/feature.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
 import type { DnsResult } from '../../platform/probes/dns.js';
-import type { Machine } from '../../platform/machine/machine.js';
-import { MemoryHost, systemError } from '../../platform/machine/memory-host.fixture.js';
-import { formatState, parseState } from '../../core/state.js';
-import { VirtualTime } from '../../platform/virtual-time.fixture.js';
+import type { Machine } from '@starling/telemetry/machine/machine';
+import { MemoryHost, systemError } from '../../../../telemetry/src/machine/memory-host.fixture.js';
+import { formatState, parseState } from '@starling/telemetry/feature/state';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { ResolverObserver } from './resolvers.js';
 import { ExpectationMonitor } from './monitor.js';
 import { expectationKinds } from './record.js';
 import { expectationsFile, type StoredExpectations } from './stored.js';
-import type { UnitProperties } from '../../platform/machine/systemd.js';
+import type { UnitProperties } from '@starling/telemetry/machine/systemd';
 
 export interface Socket {
   readonly cgroup?: string;

@@ -3,17 +3,17 @@
  * fires.
  */
 import { metricId, type MetricDefinition } from '@starling/gossip';
-import { ifUnread } from '../../platform/machine/errors.js';
-import type { Reading } from '../../core/base/feature.js';
-import { gauge } from '../../core/series.js';
-import { isContainerRuntime } from '../../platform/machine/port-owners.js';
-import { publicUnitName } from '../../platform/machine/unit-names.js';
+import { ifUnread } from '@starling/telemetry/machine/errors';
+import type { Reading } from '@starling/telemetry/feature/feature';
+import { gauge } from '@starling/telemetry/series/series';
+import { isContainerRuntime } from '@starling/telemetry/machine/port-owners';
+import { publicUnitName } from '@starling/telemetry/machine/unit-names';
 import { portFaults } from '../../records/served-ports.js';
 import { ContainerLoops } from './container-loops.js';
 import { containerStops, PortEndings, type ServiceEnding } from './endings.js';
 import { maxPortUnits, type PortUnit, type Suspicion } from './evidence.js';
 import { type Entry, Ledger, maxEntriesOfKind } from './ledger.js';
-import type { Inventory, Machine } from '../../platform/machine/machine.js';
+import type { Inventory, Machine } from '@starling/telemetry/machine/machine';
 import { MountObserver } from './mounts.js';
 import { linkObserver, routeObserver } from './network.js';
 import type { Observer } from './observer.js';

@@ -1,8 +1,8 @@
 /** Observes the mounts that hold data, and whether their file systems still answer. */
 import { truncateText } from '@starling/gossip/format';
 import { withDeadline } from '@starling/runtime';
-import { type DataMounts, diskType, isAutomount, isOnDemand } from '../../platform/machine/data-mounts.js';
-import type { Inventory, Machine } from '../../platform/machine/machine.js';
+import { type DataMounts, diskType, isAutomount, isOnDemand } from '@starling/telemetry/machine/data-mounts';
+import type { Inventory, Machine } from '@starling/telemetry/machine/machine';
 import { earnMs, type Entry, type Sighting, type AbsenceVerdict } from './ledger.js';
 import type { Observer } from './observer.js';
 import { maxNameBytes } from './record.js';

@@ -1,8 +1,8 @@
 /** Observes the default routes and the speeds of the network links. */
-import { ifUnread } from '../../platform/machine/errors.js';
+import { ifUnread } from '@starling/telemetry/machine/errors';
 import { Sustained } from '../../platform/sustained.js';
 import { earnMs, type Entry, type Sighting } from './ledger.js';
-import type { Machine } from '../../platform/machine/machine.js';
+import type { Machine } from '@starling/telemetry/machine/machine';
 import type { Observer } from './observer.js';
 
 /** Matches a default route. The capture groups are the route's interface and flags. */

@@ -14,15 +14,20 @@ import type { Task, ValidSettingValues } from '@starling/runtime';
 import { parseSubject, subjectId } from '../../core/causes/subject.js';
 import type { Feature, FeatureContext, RunningFeature } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
-import { scanIntervalMs } from '../../platform/machine/machine.js';
-import { consumerSettings, expectationSettings, graceSettings, watchedParts } from '../../platform/machine/settings.js';
+import { scanIntervalMs } from '@starling/telemetry/machine/machine';
+import {
+  consumerSettings,
+  expectationSettings,
+  graceSettings,
+  watchedParts,
+} from '@starling/telemetry/machine/settings';
 import { probeSettings } from '../../platform/probes/settings.js';
-import type { State } from '../../core/state.js';
+import type { State } from '@starling/telemetry/feature/state';
 import { entrancesKind, hostScope } from '../../records/entrances/record.js';
 import { clientFaultOf, servedPortsKind } from '../../records/served-ports.js';
 import { isOverloaded } from '../../core/verdicts/overload.js';
 import { containerStops } from './endings.js';
-import { noteBlindSpot, noteRead } from '../../core/blind-spots.js';
+import { noteBlindSpot, noteRead } from '@starling/telemetry/records/blind-spots';
 import { coreObstacles } from './core-collectors.js';
 import { portUnitGraph, suspicionFindings } from './evidence.js';
 import { EvidencePublisher } from './evidence-publisher.js';
@@ -41,7 +46,7 @@ import { ResolverObserver } from './resolvers.js';
 import { RetireRequests, retireSubject } from './retire-requests.js';
 import { withServiceFacts } from './service-facts.js';
 import { expectationsFile, type StoredExpectations } from './stored.js';
-import { derived } from '../../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 
 const settings = {
   ...expectationSettings,

@@ -1,4 +1,4 @@
-import type { Inventory } from '../../platform/machine/machine.js';
+import type { Inventory } from '@starling/telemetry/machine/machine';
 import type { Entry, Sighting, AbsenceVerdict } from './ledger.js';
 import type { ExpectationKind } from './record.js';
 

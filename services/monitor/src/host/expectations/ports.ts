@@ -1,11 +1,11 @@
 /** Observes the listening ports. The observer reads what the kernel reports, and never connects to a port. */
-import { type Ending, endingOfContainer, endingOfUnit } from '../../platform/machine/endings.js';
-import type { Inventory, Machine } from '../../platform/machine/machine.js';
-import { isContainerRuntime } from '../../platform/machine/port-owners.js';
-import { stateOfGroup } from '../../platform/machine/processes.js';
-import { readWaitingPeers } from '../../platform/machine/sockets.js';
-import type { UnitProperties } from '../../platform/machine/systemd.js';
-import { purposeOf } from '../../platform/machine/unit-names.js';
+import { type Ending, endingOfContainer, endingOfUnit } from '@starling/telemetry/machine/endings';
+import type { Inventory, Machine } from '@starling/telemetry/machine/machine';
+import { isContainerRuntime } from '@starling/telemetry/machine/port-owners';
+import { stateOfGroup } from '@starling/telemetry/machine/processes';
+import { readWaitingPeers } from '@starling/telemetry/machine/sockets';
+import type { UnitProperties } from '@starling/telemetry/machine/systemd';
+import { purposeOf } from '@starling/telemetry/machine/unit-names';
 import { portFaults } from '../../records/served-ports.js';
 import { AcceptQueues } from './accept-queues.js';
 import { type ContainerLoops, maxContainers } from './container-loops.js';

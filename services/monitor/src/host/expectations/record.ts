@@ -3,8 +3,8 @@
  * requests to stop expecting such an item.
  */
 import { fromHex, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
-import type { RecordKind } from '../../records/record-kind.js';
-import { countingOmitted, firstItemsOf } from '../../records/shrinking.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { countingOmitted, firstItemsOf } from '@starling/telemetry/records/shrinking';
 
 /** The kinds of watched items. A kind's index is its number on the wire, so add new kinds at the end. */
 export const expectationKinds = ['port', 'mount', 'route', 'dns', 'link'] as const;

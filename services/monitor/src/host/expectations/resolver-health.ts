@@ -2,8 +2,8 @@
 import { inState, type Statement } from '@starling/contract';
 import { subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
-import type { RecordKind } from '../../records/record-kind.js';
-import { codecOf, field } from '../../records/fields.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field } from '@starling/telemetry/records/fields';
 import { type Degradation, goodQuality, type Quality, qualityField } from '../../core/verdicts/quality.js';
 import { reportDegradation } from '../../core/verdicts/verdict.js';
 

@@ -5,8 +5,8 @@
 import type { Task } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
 import type { NodeServices } from '../../core/needs.js';
-import { scanJitterMs } from '../../platform/machine/machine.js';
-import { ifUnread } from '../../platform/machine/errors.js';
+import { scanJitterMs } from '@starling/telemetry/machine/machine';
+import { ifUnread } from '@starling/telemetry/machine/errors';
 import { type DnsResult, dnsRetryMs } from '../../platform/probes/dns.js';
 import { parseResolvConf } from '../../platform/probes/resolv-conf.js';
 import { Sustained } from '../../platform/sustained.js';

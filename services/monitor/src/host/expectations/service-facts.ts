@@ -6,8 +6,8 @@ import { factsOf, type Finding, isServiceName, printable } from '@starling/contr
 import { parseSubject, type Subject } from '../../core/causes/subject.js';
 import { type FinderView, withStatement } from '../../core/finder.js';
 import { isAbsence, isLateness, kindOf } from '../../core/finding-kinds.js';
-import { isContainerRuntime } from '../../platform/machine/port-owners.js';
-import { isContainerUnit, serviceNameOf } from '../../platform/machine/unit-names.js';
+import { isContainerRuntime } from '@starling/telemetry/machine/port-owners';
+import { isContainerUnit, serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import { isEndingUnknown } from '../../records/earlier-texts.js';
 import { endingsKind } from './endings.js';
 import { portUnitsKind } from './evidence.js';

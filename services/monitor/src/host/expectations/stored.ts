@@ -1,5 +1,5 @@
 /** The file that preserves the list of expected ports, mounts and other items across a reboot. */
-import { type StateDeclaration, stored } from '../../core/state.js';
+import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import type { PortEnding } from './endings.js';
 import type { SavedLedger } from './ledger.js';
 import { expectationKinds, expectationStates } from './record.js';

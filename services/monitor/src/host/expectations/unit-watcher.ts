@@ -2,8 +2,8 @@
  * Finds services that systemd restarts again and again. systemd never marks such a unit as `failed` if its restarts are
  * a few seconds apart. The check is cheap while no unit starts or stops.
  */
-import type { Inventory } from '../../platform/machine/machine.js';
-import type { Systemd, UnitProperties } from '../../platform/machine/systemd.js';
+import type { Inventory } from '@starling/telemetry/machine/machine';
+import type { Systemd, UnitProperties } from '@starling/telemetry/machine/systemd';
 import { findRestartLoop } from '../../core/restart-loop.js';
 
 /**

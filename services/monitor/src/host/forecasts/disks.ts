@@ -5,11 +5,11 @@
  * volume of the device mapper. Everything on top of a stalled disk stalls too, so only the lowest device is reported.
  */
 import { type MetricDefinition, truncateText } from '@starling/gossip/format';
-import type { Reading } from '../../core/base/feature.js';
-import { orUnknown } from '../../platform/machine/errors.js';
-import { fieldOf, type Files } from '../../platform/machine/files.js';
-import { type Mount, parseMounts } from '../../platform/machine/mount-table.js';
-import { type DiskCounts, parseDisks } from '../../platform/machine/proc.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
+import { orUnknown } from '@starling/telemetry/machine/errors';
+import { fieldOf, type Files } from '@starling/telemetry/machine/files';
+import { type Mount, parseMounts } from '@starling/telemetry/machine/mount-table';
+import { type DiskCounts, parseDisks } from '@starling/telemetry/machine/proc';
 
 const stalledMetric = 'starling.disk.stalled';
 const maxStalled = 8;

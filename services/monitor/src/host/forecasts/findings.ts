@@ -4,7 +4,7 @@ import { type GraphPart, type Need, parseSubject, type SubjectId, subjectId } fr
 import { kindOf } from '../../core/finding-kinds.js';
 import { completeFinding, type FinderView } from '../../core/finder.js';
 import { conditionFindings } from '../../core/rules/findings.js';
-import { nodeById } from '../../core/find-node.js';
+import { nodeById } from '@starling/telemetry/members/find-node';
 import { withQuietIf } from '../../core/quiet.js';
 
 const brokenFileSystem = ['filesystem-read-only', 'mount-failing'];

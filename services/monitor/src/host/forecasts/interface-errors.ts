@@ -1,6 +1,6 @@
 /** Finds which network interface causes the errors in `system.network.errors`, a metric that sums all interfaces. */
-import type { Reading } from '../../core/base/feature.js';
-import { parseInterfaces } from '../../platform/machine/proc.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
+import { parseInterfaces } from '@starling/telemetry/machine/proc';
 
 /**
  * Each network interface has a score of its recent errors. Whenever new errors occur, all scores are first multiplied

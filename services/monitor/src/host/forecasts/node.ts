@@ -10,8 +10,8 @@
  * disks.ts finds stalled disks, and names the devices and mount points in findings about storage.
  * causes.ts also has the built-in rules about kernel limits, swap and hardware.
  */
-import { orUnknown } from '../../platform/machine/errors.js';
-import { consumerSettings } from '../../platform/machine/settings.js';
+import { orUnknown } from '@starling/telemetry/machine/errors';
+import { consumerSettings } from '@starling/telemetry/machine/settings';
 import type { Feature, RunningFeature } from '../../core/feature.js';
 import { Disks } from './disks.js';
 import { storageGraph, withOneForecast } from './findings.js';

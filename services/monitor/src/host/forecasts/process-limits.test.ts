@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
 import { expect, it, onTestFinished } from 'vitest';
 import { isLinux, linuxSkipReason } from '../../../../../test/support/linux-only.js';
-import { openMachine } from '../../platform/machine/machine.js';
-import { openSystemHost } from '../../platform/machine/system-host.js';
-import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
+import { openMachine } from '@starling/telemetry/machine/machine';
+import { openSystemHost } from '@starling/telemetry/machine/system-host';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
 import { openFileCounter, ProcessLimits } from './process-limits.js';
 
 function limitsOf(

@@ -2,10 +2,10 @@
  * Finds the processes that are near their limit of open files, and the workloads that are near their limit of tasks.
  */
 import { formatCount } from '@starling/contract';
-import type { Machine } from '../../platform/machine/machine.js';
-import { orUnknown } from '../../platform/machine/errors.js';
-import { hierarchyOf, type Workload } from '../../platform/machine/workloads.js';
-import type { Reading } from '../../core/base/feature.js';
+import type { Machine } from '@starling/telemetry/machine/machine';
+import { orUnknown } from '@starling/telemetry/machine/errors';
+import { hierarchyOf, type Workload } from '@starling/telemetry/machine/workloads';
+import type { Reading } from '@starling/telemetry/feature/feature';
 
 interface Usage {
   readonly name: string;

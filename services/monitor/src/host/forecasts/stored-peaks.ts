@@ -3,7 +3,7 @@
  * utilization causes no "will run out" warning.
  */
 import type { Now } from '@starling/gossip';
-import { type StateDeclaration, stored } from '../../core/state.js';
+import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 
 export interface Peak {
   readonly resource: string;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { formatState, parseState } from '../../core/state.js';
+import { formatState, parseState } from '@starling/telemetry/feature/state';
 import { ConditionMonitor } from '../../core/rules/condition-monitor.js';
 import { defaultRules } from '../../core/rules/rules.js';
 import { MemoryGrowth } from '../consumers/growth.js';
-import type { Reading } from '../../core/base/feature.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
 import { InterfaceErrors } from './interface-errors.js';
 import { onMonotonicClock, onWallClock, peaksFile } from './stored-peaks.js';
 import { TimeLeft } from './time-left.js';

@@ -2,7 +2,7 @@
  * Forecasts when memory, disks and limits will be exhausted, and publishes the result as the metric
  * `starling.time_left`.
  */
-import type { Reading } from '../../core/base/feature.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
 import { exhaustedShare, Forecast, maxHorizonMs } from './forecast.js';
 import { mountpoint, type ShareKind, shareKinds, timeLeftMetric } from './share-kinds.js';
 import type { Peak } from './stored-peaks.js';

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { ConditionMonitor } from '../../core/rules/condition-monitor.js';
 import { defaultRules } from '../../core/rules/rules.js';
-import type { Reading } from '../../core/base/feature.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
 import { contextOf } from '../../core/context.fixture.js';
-import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
 import { jobsFeature } from './node.js';
-import { identifyProcess, jobMetrics, openRunMetric } from '../../records/job-runs.js';
+import { identifyProcess, jobMetrics, openRunMetric } from '@starling/telemetry/measuring/job-runs';
 
 const stat = (state: string, startTicks: number): string => `7 (a) b) ${state} ${'0 '.repeat(18)}${startTicks} 0`;
 const killed = 'The job backup did not finish: its run from 2026-01-01 00:00 UTC was killed';

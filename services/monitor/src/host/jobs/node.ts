@@ -9,10 +9,10 @@
  */
 import { formatTimestamp } from '@starling/contract';
 import type { Feature } from '../../core/feature.js';
-import type { Reading } from '../../core/base/feature.js';
-import { isAbsence, orUnknown, ReadError } from '../../platform/machine/errors.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
+import { isAbsence, orUnknown, ReadError } from '@starling/telemetry/machine/errors';
 import { SustainedSet } from '../../platform/sustained.js';
-import { type Liveness, livenessOf, openRunMetric, type ProcFiles } from '../../records/job-runs.js';
+import { type Liveness, livenessOf, openRunMetric, type ProcFiles } from '@starling/telemetry/measuring/job-runs';
 
 interface OpenRun {
   readonly job: string;

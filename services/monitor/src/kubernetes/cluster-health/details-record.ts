@@ -2,8 +2,8 @@
  * Cluster details (kind 35): the quality of the parts in the cluster health record, and the states of further parts
  * (PROTOCOL 4.17).
  */
-import type { RecordKind } from '../../records/record-kind.js';
-import { codecOf, field } from '../../records/fields.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field } from '@starling/telemetry/records/fields';
 import { goodQuality, type Quality, qualityField } from '../../core/verdicts/quality.js';
 import { clusterParts, type PartHealth, partStates } from './record.js';
 

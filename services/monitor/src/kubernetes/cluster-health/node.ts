@@ -12,7 +12,7 @@
  */
 import { type AsOf, gapReasonOf, type NodeStatus } from '@starling/contract';
 import { readDuration, readOneOf, readText, setting } from '@starling/runtime';
-import { noteBlindSpot } from '../../core/blind-spots.js';
+import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import type { Feature } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { watcherCount } from '../../records/kubernetes/agreement.js';
@@ -29,7 +29,7 @@ import { Leases } from './leases.js';
 import { ClusterProber } from './prober.js';
 import { healthFile } from './saved-health.js';
 import { currentViewOf } from '../../core/finder.js';
-import { derived } from '../../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 
 const settings = {
   ...probeSettings,

@@ -3,7 +3,7 @@
  */
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
 import { stripSlots } from '../../platform/probes/strip.js';
-import type { RecordKind } from '../../records/record-kind.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 
 export const clusterParts = ['dns', 'services', 'api-server'] as const;
 

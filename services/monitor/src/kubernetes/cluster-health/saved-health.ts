@@ -3,7 +3,7 @@
  * it.
  */
 import { isIP } from 'node:net';
-import { decodeStored, type StateDeclaration, stored } from '../../core/state.js';
+import { decodeStored, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { acceptedAfterMs } from '../../platform/learning.js';
 import { clusterDetailsKind, type Part } from './details-record.js';
 import { PartVote } from './part.js';

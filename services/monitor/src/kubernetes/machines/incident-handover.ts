@@ -10,7 +10,7 @@ import type { Needs } from '../../core/needs.js';
 import { completeFinding } from '../../core/finder.js';
 import { kindOf } from '../../core/finding-kinds.js';
 import { describeIncident, findIncident, type LoggedIncident } from '../../core/incidents/incident.js';
-import { type StateDeclaration, stored } from '../../core/state.js';
+import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 
 /** The fields that join a cause and its victims into one incident. */
 type Membership = Pick<Finding, 'role' | 'incident' | 'causeKey'>;

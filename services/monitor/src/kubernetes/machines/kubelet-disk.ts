@@ -3,7 +3,7 @@
  * evictions.
  */
 import { factsOf, type Finding } from '@starling/contract';
-import type { Reading } from '../../core/base/feature.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
 import { imageCacheShare } from './kinds.js';
 import { withQuietIf } from '../../core/quiet.js';
 

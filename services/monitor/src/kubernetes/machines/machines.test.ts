@@ -7,8 +7,8 @@ import type { ClusterEviction, ClusterMachine, ClusterPod } from '../../platform
 import { machineFindings, reviewAbsences } from './findings.js';
 import { kubeletDiskReadings } from './kubelet-disk.js';
 import { type MachineReport, type MachinesRecord, machinesKind } from '../../records/kubernetes/machines-record.js';
-import { encodeWithin } from '../../records/shrinking.js';
-import { VirtualTime } from '../../platform/virtual-time.fixture.js';
+import { encodeWithin } from '@starling/telemetry/records/shrinking';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { watchMachines } from './watcher.js';
 
 const graceSeconds = 300;

@@ -12,14 +12,14 @@
 import { readDuration, setting } from '@starling/runtime';
 import { containerSettings, daemonSetSettings } from '../../platform/kubernetes/settings.js';
 import type { Feature, RunningFeature } from '../../core/feature.js';
-import { FeatureStartError, type Reading } from '../../core/base/feature.js';
+import { FeatureStartError, type Reading } from '@starling/telemetry/feature/feature';
 import type { Needs } from '../../core/needs.js';
 import { kubeletGraph, machineFindings, reviewAbsences } from './findings.js';
 import { handOverIncidents } from './incident-handover.js';
 import { kubeletDiskReadings, quietImageCache } from './kubelet-disk.js';
 import { schedulingHandler } from './scheduling.js';
 import { watchMachines } from './watcher.js';
-import { derived } from '../../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 
 const settings = {
   ...containerSettings,

@@ -2,10 +2,10 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import type { NodeStatus } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
-import { MachineTree } from '../../platform/machine/machine-tree.fixture.js';
+import { MachineTree } from '../../../../telemetry/src/machine/machine-tree.fixture.js';
 import { contextOf } from '../../core/context.fixture.js';
 import { completeFinding, finderViewOf, runFinders } from '../../core/finder.js';
-import { VirtualTime } from '../../platform/virtual-time.fixture.js';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { containerFindings, reviewLimitKills } from './findings.js';
 import { containersFeature } from './node.js';
 import { containersKind, type ContainersRecord } from './record.js';

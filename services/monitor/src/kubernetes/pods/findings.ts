@@ -7,7 +7,7 @@ import { parseSubject, subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
 import { append } from '../../records/kubernetes/agreement.js';
 import { withOwners } from '../../records/kubernetes/owners.js';
-import { workloadOfPod } from '../../platform/kubernetes/pod-names.js';
+import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
 import { reportedMachines } from '../../records/kubernetes/reported-machines.js';
 import { reportedClusters } from '../../records/kubernetes/workloads-record.js';
 import { containerFaults, type ContainerProblem, containersKind } from './record.js';

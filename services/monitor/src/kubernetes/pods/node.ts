@@ -17,7 +17,7 @@ import { type ContainerProblem, containersKind } from './record.js';
 import { RestartTracker } from './restarts.js';
 import { containerSettings } from '../../platform/kubernetes/settings.js';
 import { ThrottlingTracker } from './throttling.js';
-import { derived } from '../../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 
 const scanIntervalMs = 30_000;
 

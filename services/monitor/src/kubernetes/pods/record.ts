@@ -1,7 +1,7 @@
 /** Containers records (kind 33): the containers of a Kubernetes machine that crash or are throttled (PROTOCOL 4.17). */
-import type { RecordKind } from '../../records/record-kind.js';
-import { codecOf, field } from '../../records/fields.js';
-import { firstItemsOf } from '../../records/shrinking.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field } from '@starling/telemetry/records/fields';
+import { firstItemsOf } from '@starling/telemetry/records/shrinking';
 
 export const containerFaults = ['crash-loop', 'throttled'] as const;
 

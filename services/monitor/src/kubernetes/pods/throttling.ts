@@ -1,7 +1,7 @@
 /** Finds the pods that are throttled by their CPU limit most of the time. */
-import { fieldOf } from '../../platform/machine/files.js';
-import type { Machine } from '../../platform/machine/machine.js';
-import { hierarchyOf, type Workload } from '../../platform/machine/workloads.js';
+import { fieldOf } from '@starling/telemetry/machine/files';
+import type { Machine } from '@starling/telemetry/machine/machine';
+import { hierarchyOf, type Workload } from '@starling/telemetry/machine/workloads';
 import { SustainedSet } from '../../platform/sustained.js';
 
 /** A pod is added or removed only after two scans in a row agree. */

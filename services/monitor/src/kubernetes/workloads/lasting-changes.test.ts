@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { encodePages } from '../../core/replicated/handover-payloads.js';
-import { formatState, parseState } from '../../core/state.js';
+import { encodePages } from '@starling/telemetry/replicated/handover-payloads';
+import { formatState, parseState } from '@starling/telemetry/feature/state';
 import type { ClusterWorkload } from '../../platform/kubernetes/cluster.js';
 import { formerRevisionsOf } from '../../records/kubernetes/former-revisions.js';
 import { fact } from '../../records/kubernetes/workloads-record.js';

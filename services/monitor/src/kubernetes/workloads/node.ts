@@ -24,7 +24,7 @@ import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/s
 import { ClusterWatcher } from '../../core/cluster-watcher.js';
 import { clusterViewOf, workloadsKind } from '../../records/kubernetes/workloads-record.js';
 import { selectionReports } from '../../records/kubernetes/watched-workloads.js';
-import { noteBlindSpot, noteRead } from '../../core/blind-spots.js';
+import { noteBlindSpot, noteRead } from '@starling/telemetry/records/blind-spots';
 import { maxReportedCronJobs } from './cron-jobs.js';
 import { workloadFindings, workloadGraph } from './findings.js';
 import { openChangeLog } from './lasting-changes.js';
@@ -32,7 +32,7 @@ import { noPods, WorkloadListing } from './listing.js';
 import { WorkloadReporter } from './reporter.js';
 import { dnsCheck } from './services.js';
 import { namespaceFilter, serviceOfHost } from '../../platform/kubernetes/selection.js';
-import { derived } from '../../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 
 const settings = {
   ...daemonSetSettings,

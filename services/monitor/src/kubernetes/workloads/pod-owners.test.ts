@@ -1,6 +1,6 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { VirtualTime } from '../../platform/virtual-time.fixture.js';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { Graph } from '../../core/causes/graph.js';
 import { groupFindings } from '../../core/causes/grouping.js';
 import { kindOf } from '../../core/finding-kinds.js';

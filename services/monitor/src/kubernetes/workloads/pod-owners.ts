@@ -4,7 +4,7 @@
  */
 import { groupBy } from '@starling/contract';
 import type { ClusterWorkload, WorkloadSnapshot } from '../../platform/kubernetes/cluster.js';
-import { workloadOfPod } from '../../platform/kubernetes/pod-names.js';
+import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
 import type { ClusterReplicaSet, ObjectReference, WorkloadPod } from '../../platform/kubernetes/pods.js';
 
 /**

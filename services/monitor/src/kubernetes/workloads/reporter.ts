@@ -9,7 +9,7 @@ import type {
   WorkloadWatch,
 } from '../../platform/kubernetes/cluster.js';
 import type { ApplicationMap } from '../../records/kubernetes/pod-edges.js';
-import { workloadOfPod } from '../../platform/kubernetes/pod-names.js';
+import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
 import type { PodState, WorkloadPod } from '../../platform/kubernetes/pods.js';
 import { imageNameOf, maxReasonBytes, obstacleTexts } from '../../records/kubernetes/report-texts.js';
 import { keyOf } from '../../records/kubernetes/reports.js';

@@ -9,7 +9,7 @@ import { wakesBackend } from '../../records/entrances/declaration.js';
 import { controllerNames } from '../../records/entrances/unwatched.js';
 import { type ApplicationMap, applicationMapOf } from '../../records/kubernetes/pod-edges.js';
 import { reportsAbout } from '../../records/kubernetes/workloads-record.js';
-import { derived } from '../../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 
 const controllersOf = derived((view: FinderView): ReadonlySet<string> => {
   const names = [...controllerServices(view), ...controllerNames(view)];

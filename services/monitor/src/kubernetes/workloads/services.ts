@@ -1,7 +1,7 @@
 /** Runs on the elected watchers: reports which workloads are behind the Services in use, and why a Service has no server. */
 import type { ClusterService, WorkloadWatch } from '../../platform/kubernetes/cluster.js';
 import { type ApplicationMap, maxListedPorts } from '../../records/kubernetes/pod-edges.js';
-import { workloadOfPod } from '../../platform/kubernetes/pod-names.js';
+import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
 import { readTarget } from '../../platform/kubernetes/service-sets.js';
 import type { ReportFacts } from '../../records/kubernetes/report-facts.js';
 import { scaledToZero } from '../../records/kubernetes/report-texts.js';

@@ -10,9 +10,9 @@ import type {
 } from '../../platform/kubernetes/cluster.js';
 import { agreeOnReports } from '../../records/kubernetes/agreement.js';
 import { applicationMapOf, podEdgesKind } from '../../records/kubernetes/pod-edges.js';
-import { workloadOfPod } from '../../platform/kubernetes/pod-names.js';
+import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
 import { clusterViewOf, fact, type WorkloadReport, workloadsKind } from '../../records/kubernetes/workloads-record.js';
-import { VirtualTime } from '../../platform/virtual-time.fixture.js';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { CronJobReporter, findBlockedPods, findRejectedJobs } from './cron-jobs.js';
 import { workloadFindings } from './findings.js';
 import { WorkloadHistory } from './history.js';

@@ -20,7 +20,7 @@ import {
 } from '@starling/gossip';
 import { readDuration, setting, type Task } from '@starling/runtime';
 import type { Feature, FeatureContext } from '../../core/feature.js';
-import type { Reading } from '../../core/base/feature.js';
+import type { Reading } from '@starling/telemetry/feature/feature';
 import type { Needs } from '../../core/needs.js';
 import { attachmentOf } from './attachment.js';
 import { blame, type Reporter } from './blame.js';

@@ -4,7 +4,7 @@
  */
 import { type NetworkResponse, zoneOf } from '@starling/contract';
 import { fromHex, type NodeId, nodeIdBytes, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
-import type { RecordKind } from '../../records/record-kind.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 
 /** The types of link faults, worst first. */
 export const faults = ['cut', 'mtu', 'loss', 'delay'] as const;

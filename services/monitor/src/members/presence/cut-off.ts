@@ -19,9 +19,9 @@ import {
 } from '@starling/contract';
 import { type GraphPart, subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
-import { mayVanish } from '../../core/ephemeral.js';
+import { mayVanish } from '@starling/telemetry/members/ephemeral/record';
 import { quietIf } from '../../core/quiet.js';
-import { foreignRootRefusal } from './refusals.js';
+import { foreignRootRefusal } from '@starling/telemetry/members/refusals';
 
 /** What only the connections of this node tell about the loss of its peers. */
 export interface Disconnection {

@@ -16,7 +16,7 @@ import type { FinderView, FindingDraft } from '../../core/finder.js';
 import { subjectId } from '../../core/causes/subject.js';
 import { togetherMs } from '../../core/began-together.js';
 import { cutOffFindings, unexplained } from './cut-off.js';
-import { mayVanish } from '../../core/ephemeral.js';
+import { mayVanish } from '@starling/telemetry/members/ephemeral/record';
 import { type Quiet, quietIf, withQuietIf } from '../../core/quiet.js';
 import { isShutOut } from '../../records/expired-certificates.js';
 

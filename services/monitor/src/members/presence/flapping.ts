@@ -6,8 +6,8 @@
 import { listOf, type NodeStatus, timeless } from '@starling/contract';
 import { type GraphSource, type SubjectId, subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
-import type { RecordKind } from '../../records/record-kind.js';
-import { codecOf, field } from '../../records/fields.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field } from '@starling/telemetry/records/fields';
 import { quietIf } from '../../core/quiet.js';
 import { isShutOut } from '../../records/expired-certificates.js';
 

@@ -7,8 +7,8 @@
  * A member can invent a report, so the finding alerts only if two members agree, or if there is no second member to ask.
  */
 import { type Finding, groupBy, isExpected, type NodeStatus, printable } from '@starling/contract';
-import { ephemeralKind } from '../../core/ephemeral.js';
-import type { KnownNetwork } from '../../core/base/feature.js';
+import { ephemeralKind } from '@starling/telemetry/members/ephemeral/record';
+import type { KnownNetwork } from '@starling/telemetry/feature/feature';
 import { completeFinding, type FinderView } from '../../core/finder.js';
 import type { NodeServices } from '../../core/needs.js';
 import { withQuietIf } from '../../core/quiet.js';

@@ -9,8 +9,8 @@
 import { type Finding, type NodeStatus, placesOf } from '@starling/contract';
 import type { EngineEvent, NodeId } from '@starling/gossip';
 import { type GraphPart, type Need, placeSubjectOf, type Subject, subjectId } from '../../core/causes/subject.js';
-import type { KnownNetwork } from '../../core/base/feature.js';
-import { nodeById } from '../../core/find-node.js';
+import type { KnownNetwork } from '@starling/telemetry/feature/feature';
+import { nodeById } from '@starling/telemetry/members/find-node';
 import { isAbsence } from '../../core/finding-kinds.js';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
 import { problemLimits } from '../../core/incidents/tracker.js';

@@ -2,7 +2,7 @@
 import { isExpected, listOf, type NodeStatus, startMsOf } from '@starling/contract';
 import type { FinderView } from '../../core/finder.js';
 import { conditionFactsKind, namedFactsOf } from '../../core/rules/facts.js';
-import type { NamedFacts } from '../../core/rules/record.js';
+import type { NamedFacts } from '@starling/telemetry/records/conditions';
 import { ownExpiryOf } from '../../records/expired-certificates.js';
 
 export interface RuleReport {

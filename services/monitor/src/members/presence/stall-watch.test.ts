@@ -1,7 +1,7 @@
 import { TaskGroup } from '@starling/runtime';
 import { expect, it } from 'vitest';
 import type { FeatureContext } from '../../core/feature.js';
-import { MemoryDirectory, VirtualTime } from '../../platform/virtual-time.fixture.js';
+import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import type { Stall } from '../../records/stalls.js';
 import { watchStalls } from './stall-watch.js';
 

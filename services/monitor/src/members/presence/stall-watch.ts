@@ -2,7 +2,7 @@
 import { limits } from '@starling/gossip';
 import type { LostTime } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
-import { type StateDeclaration, stored } from '../../core/state.js';
+import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { recentStalls, type Stall, stallLimits, stallsKind } from '../../records/stalls.js';
 
 const saveIntervalMs = 60_000;

@@ -3,7 +3,7 @@ import { factsOf, type Finding, formatRoundSpan, formatSpan, type NodeStatus, st
 import { isAbsence } from '../../core/finding-kinds.js';
 import { type FinderView, type FindingDraft, withText } from '../../core/finder.js';
 import { findRestartLoop } from '../../core/restart-loop.js';
-import { type Restart, restartsKind } from '../../records/restarts-record.js';
+import { type Restart, restartsKind } from '@starling/telemetry/records/restarts';
 
 const minuteMs = 60_000;
 /** Three crashes of a node within this time count as a crash loop. */

@@ -10,12 +10,12 @@
  */
 import type { Finding } from '@starling/contract';
 import { isAbsence } from '../../core/finding-kinds.js';
-import type { NoSettings } from '../../core/base/feature.js';
+import type { NoSettings } from '@starling/telemetry/feature/feature';
 import type { Provider } from '../../core/feature.js';
 import { crashLoopFindings, withReasonOfReturn } from './findings.js';
-import { restartsKind } from '../../records/restarts-record.js';
+import { restartsKind } from '@starling/telemetry/records/restarts';
 import { beginRun, type Boot, bootToleranceMs, runLogFile } from './run-log.js';
-import { derived } from '../../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 
 interface Offers {
   /** Adds to a resolved absence why the node was absent. Returns other findings unchanged. */

@@ -4,9 +4,9 @@ import { findingOf } from '../../../../../test/support/findings.js';
 import { withoutInhibited } from '../../../../../test/support/findings.js';
 import { finderViewOf, runFinders } from '../../core/finder.js';
 import { membershipFindings } from '../presence/findings.js';
-import { parseState } from '../../core/state.js';
+import { parseState } from '@starling/telemetry/feature/state';
 import { crashLoopFindings, withReasonOfReturn } from './findings.js';
-import { maxRestarts, type Restart } from '../../records/restarts-record.js';
+import { maxRestarts, type Restart } from '@starling/telemetry/records/restarts';
 import { beginRun, runLogFile } from './run-log.js';
 
 const startMs = Date.UTC(2026, 0, 1, 12);

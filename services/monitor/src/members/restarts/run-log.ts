@@ -1,6 +1,6 @@
 /** What a node keeps on disk to tell at its next start how this run ended. */
-import { type StateDeclaration, stored } from '../../core/state.js';
-import { maxRestarts, type Restart } from '../../records/restarts-record.js';
+import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { maxRestarts, type Restart } from '@starling/telemetry/records/restarts';
 
 export interface Boot {
   /** The kernel's boot id; empty if the system has none. */

@@ -5,7 +5,7 @@ import type { Feature } from '../../core/feature.js';
 import type { FindingDraft } from '../../core/finder.js';
 import type { Needs } from '../../core/needs.js';
 import { quietIf } from '../../core/quiet.js';
-import { revocationsFeature } from './node.js';
+import { revocationsFeature } from '@starling/telemetry/members/revocations/node';
 
 type OwnNeeds = Needs<'noteLapse' | 'nodesWithout' | 'isRevoked' | 'setRevoked'>;
 

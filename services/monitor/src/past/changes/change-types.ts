@@ -4,7 +4,7 @@
 import { type Change as ListedChange, packagesOf, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { isCreation } from '../../records/kubernetes/report-texts.js';
-import { serviceNameOf } from '../../platform/machine/unit-names.js';
+import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import type { FormerRevision } from '../../records/kubernetes/former-revisions.js';
 import type { DeclaredChange } from '../../records/kubernetes/declared-change.js';
 import { ownersOf } from './owners.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseContainers } from '../../platform/machine/engine-api.js';
+import { parseContainers } from '@starling/telemetry/machine/engine-api';
 import { toListedChange } from './change-types.js';
 import { ContainerChanges } from './container-changes.js';
 import { GoodProbes } from './good-probes.js';

@@ -1,7 +1,7 @@
 /** Compares each new container with the container that it replaces: its image, and Compose's hash of its settings. */
 import { posix } from 'node:path';
 import { quoteFilePath, withoutAddresses } from '../../platform/foreign-text.js';
-import type { ListedContainer } from '../../platform/machine/engine-api.js';
+import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
 import { isWithin } from './file-changes.js';
 import { type JournalEntry, makeChange, maxDetailBytes } from './record.js';
 import { type ComposeService, fitsTransition, transitionLimits } from './transition.js';

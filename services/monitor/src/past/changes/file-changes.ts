@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { groupBy } from '@starling/contract';
 import { quoteFilePath } from '../../platform/foreign-text.js';
-import { publicUnitName } from '../../platform/machine/unit-names.js';
+import { publicUnitName } from '@starling/telemetry/machine/unit-names';
 import type { FileEntry } from './local-files.js';
 import { type JournalEntry, makeChange } from './record.js';
 import { transitionLimits } from './transition.js';

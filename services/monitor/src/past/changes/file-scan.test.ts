@@ -14,10 +14,10 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { Host } from '../../platform/machine/host.js';
-import { openMachine } from '../../platform/machine/machine.js';
-import { openSystemHost } from '../../platform/machine/system-host.js';
-import { VirtualTime } from '../../platform/virtual-time.fixture.js';
+import type { Host } from '@starling/telemetry/machine/host';
+import { openMachine } from '@starling/telemetry/machine/machine';
+import { openSystemHost } from '@starling/telemetry/machine/system-host';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { toListedChange } from './change-types.js';
 import { describeChangedFiles } from './file-changes.js';
 import { FileScan } from './file-scan.js';

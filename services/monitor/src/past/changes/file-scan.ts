@@ -5,8 +5,8 @@
  * A scan covers /etc, the paths that the services name (service-paths.ts), and the links in the usual folders of releases.
  */
 import { posix } from 'node:path';
-import type { Machine } from '../../platform/machine/machine.js';
-import { isContainerUnit, publicUnitName } from '../../platform/machine/unit-names.js';
+import type { Machine } from '@starling/telemetry/machine/machine';
+import { isContainerUnit, publicUnitName } from '@starling/telemetry/machine/unit-names';
 import {
   type ChangedFile,
   describeChangedFiles,

@@ -3,7 +3,7 @@ import { type ChangesResponse, rejectRequest, type RouteHandlers } from '@starli
 import { readTime } from '@starling/runtime';
 import type { Needs } from '../../core/needs.js';
 import { currentViewOf, type FinderView } from '../../core/finder.js';
-import { findNode } from '../../core/find-node.js';
+import { findNode } from '@starling/telemetry/members/find-node';
 import { type PlacedChange, toListedChange } from './change-types.js';
 import { NetworkChanges, observedJournalOf } from './network-journal.js';
 import { type JournalEntry, makeChange, maxSubjectBytes } from './record.js';

@@ -1,6 +1,6 @@
 /** Turns the swap of a link into an entry of the journal. Only a link to a folder is a release, and so has a way back. */
 import { posix } from 'node:path';
-import { publicUnitName } from '../../platform/machine/unit-names.js';
+import { publicUnitName } from '@starling/telemetry/machine/unit-names';
 import type { ChangedFile, QuotePath } from './file-changes.js';
 import type { LocalFiles } from './local-files.js';
 import { type JournalEntry, makeChange } from './record.js';

@@ -6,9 +6,9 @@
  * local disk that hangs holds one thread of Node.js and does not stop the node.
  */
 import { posix } from 'node:path';
-import type { Files } from '../../platform/machine/files.js';
-import type { PathStatus } from '../../platform/machine/host.js';
-import { parseMounts } from '../../platform/machine/mount-table.js';
+import type { Files } from '@starling/telemetry/machine/files';
+import type { PathStatus } from '@starling/telemetry/machine/host';
+import { parseMounts } from '@starling/telemetry/machine/mount-table';
 
 export interface FileEntry extends PathStatus {
   /** The path on the machine. None of its folders is a link. */

@@ -1,6 +1,6 @@
 /** Reads properties of a machine, such as its kernel version, and detects changes between two readings. */
-import { orUnknown } from '../../platform/machine/errors.js';
-import type { Machine } from '../../platform/machine/machine.js';
+import { orUnknown } from '@starling/telemetry/machine/errors';
+import type { Machine } from '@starling/telemetry/machine/machine';
 import { type JournalEntry, makeChange } from './record.js';
 
 /** Properties of a machine that are watched for changes. An empty string means that the property is unknown. */

@@ -5,7 +5,7 @@
 import { groupBy, type NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../../core/finder.js';
-import { nodeById } from '../../core/find-node.js';
+import { nodeById } from '@starling/telemetry/members/find-node';
 import type { PlacedChange } from './change-types.js';
 import { clusterChanges } from './cluster-changes.js';
 import { type JournalEntry, type JournalRecord, journalKind } from './record.js';

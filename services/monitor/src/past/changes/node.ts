@@ -16,13 +16,13 @@
  */
 import type { Finding } from '@starling/contract';
 import { readBoolean, setting } from '@starling/runtime';
-import { scanIntervalMs } from '../../platform/machine/machine.js';
+import { scanIntervalMs } from '@starling/telemetry/machine/machine';
 import {
   consumerSettings,
   expectationSettings,
   publishesNames,
   watchedParts,
-} from '../../platform/machine/settings.js';
+} from '@starling/telemetry/machine/settings';
 import type { Feature } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { isNeededForWayBack, namedChangesOf } from '../../core/named-changes.js';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { findingAbout } from '../../core/causes/graph.fixture.js';
 import { Graph } from '../../core/causes/graph.js';
-import { containerUnitOf } from '../../platform/machine/unit-names.js';
+import { containerUnitOf } from '@starling/telemetry/machine/unit-names';
 import { type ChangeType, makeChange } from './record.js';
 import { Relevance } from './relevance.js';
 

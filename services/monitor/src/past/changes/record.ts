@@ -2,8 +2,8 @@
  * The wire format of the change journal (record kind 65): a machine's latest changes and users' notes (PROTOCOL 4.19).
  */
 import { truncateText } from '@starling/gossip/format';
-import type { RecordKind } from '../../records/record-kind.js';
-import { codecOf, field } from '../../records/fields.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field } from '@starling/telemetry/records/fields';
 import { type Transition, transitionField, unitsField } from './transition.js';
 
 /** The types of machine changes. A type's index is its number on the wire, so add new types at the end. */

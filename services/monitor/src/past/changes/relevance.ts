@@ -18,7 +18,7 @@ import { hasOnlyScatteredHarm } from '../../core/causes/leads.js';
 import { type Need, parseSubject, type SubjectId, subjectId, type SubjectType } from '../../core/causes/subject.js';
 import { kindOf } from '../../core/finding-kinds.js';
 import { serviceOfRule } from '../../core/selected-series.js';
-import { containerUnitOf } from '../../platform/machine/unit-names.js';
+import { containerUnitOf } from '@starling/telemetry/machine/unit-names';
 import { selectsAnyOf } from './network-policies.js';
 import type { PlacedChange } from './change-types.js';
 import { isOfWorkload, isWorkload, ownersOf } from './owners.js';

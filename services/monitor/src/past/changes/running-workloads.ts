@@ -2,9 +2,9 @@
  * Lists the systemd units and containers that run on a machine. Scheduled jobs are left out, and so are pods, whose
  * changes the watchers of the cluster report (cluster-changes.ts).
  */
-import type { Machine } from '../../platform/machine/machine.js';
-import { purposeOf } from '../../platform/machine/unit-names.js';
-import type { Workload } from '../../platform/machine/workloads.js';
+import type { Machine } from '@starling/telemetry/machine/machine';
+import { purposeOf } from '@starling/telemetry/machine/unit-names';
+import type { Workload } from '@starling/telemetry/machine/workloads';
 import type { PresentThing } from './presence.js';
 
 const unitDirectories = [

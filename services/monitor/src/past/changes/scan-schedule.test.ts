@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { VirtualTime } from '../../platform/virtual-time.fixture.js';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { FileScan } from './file-scan.js';
 import { ScanSchedule } from './scan-schedule.js';
 

@@ -7,10 +7,10 @@
  */
 import { TokenBucket } from '@starling/gossip';
 import type { Task } from '@starling/runtime';
-import { scanBlindSpots } from '../../core/blind-spots.js';
+import { scanBlindSpots } from '@starling/telemetry/records/blind-spots';
 import type { FeatureContext } from '../../core/feature.js';
-import { ifUnread } from '../../platform/machine/errors.js';
-import { purposeOf } from '../../platform/machine/unit-names.js';
+import { ifUnread } from '@starling/telemetry/machine/errors';
+import { purposeOf } from '@starling/telemetry/machine/unit-names';
 import { FileScan } from './file-scan.js';
 import { scanLimits } from './local-files.js';
 import type { JournalEntry } from './record.js';

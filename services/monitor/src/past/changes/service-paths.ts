@@ -1,8 +1,8 @@
 /** Finds the files of each service: the paths that a systemd unit names, and the paths that a container mounts. */
 import { posix } from 'node:path';
-import { ifUnread } from '../../platform/machine/errors.js';
-import type { Machine } from '../../platform/machine/machine.js';
-import { purposeOf, serviceNameOf } from '../../platform/machine/unit-names.js';
+import { ifUnread } from '@starling/telemetry/machine/errors';
+import type { Machine } from '@starling/telemetry/machine/machine';
+import { purposeOf, serviceNameOf } from '@starling/telemetry/machine/unit-names';
 
 /** Times are Unix times. */
 export interface ServicePaths {

@@ -3,8 +3,8 @@
  * come days later.
  */
 import { BoundedMap } from '@starling/gossip';
-import type { Machine } from '../../platform/machine/machine.js';
-import { purposeOf } from '../../platform/machine/unit-names.js';
+import type { Machine } from '@starling/telemetry/machine/machine';
+import { purposeOf } from '@starling/telemetry/machine/unit-names';
 import type { ServicePaths } from './service-paths.js';
 
 /** A series of starts and ends, such as a restart or a crash loop. Times are Unix times. */

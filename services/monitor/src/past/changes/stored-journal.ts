@@ -3,7 +3,7 @@
  * was down.
  */
 import { toHex } from '@starling/gossip/format';
-import { decodeStored, type StateDeclaration, stored } from '../../core/state.js';
+import { decodeStored, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import type { ObserverState } from './observer.js';
 import { journalKind } from './record.js';
 

@@ -1,8 +1,8 @@
 /** The ways back from a swapped link and from a container with another image. */
 import { posix } from 'node:path';
 import { listOf } from '@starling/contract';
-import { hasMaskedAddress } from '../../platform/foreign-text/addresses.js';
-import { isContainerUnit, serviceNameOf } from '../../platform/machine/unit-names.js';
+import { hasMaskedAddress } from '@starling/telemetry/machine/masked-addresses';
+import { isContainerUnit, serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import type { PlacedChange } from './change-types.js';
 import type { GoodProbes } from './good-probes.js';
 import { shell, type ShellText } from './shell-command.js';

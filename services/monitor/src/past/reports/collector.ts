@@ -1,13 +1,13 @@
 /** Collects the evidence of each incident while the network still has it, and saves the evidence. */
 import { type Change, type ExaminedService, factsOf, type Finding, startMsOf } from '@starling/contract';
-import { blindSpotsKind, scanBlindSpots } from '../../core/blind-spots.js';
+import { blindSpotsKind, scanBlindSpots } from '@starling/telemetry/records/blind-spots';
 import { parseSubject } from '../../core/causes/subject.js';
 import type { Graph } from '../../core/causes/graph.js';
 import { endOf } from '../../core/incidents/incident.js';
 import type { Needs } from '../../core/needs.js';
 import { currentViewOf, type FinderView } from '../../core/finder.js';
 import { kindOf } from '../../core/finding-kinds.js';
-import type { State } from '../../core/state.js';
+import type { State } from '@starling/telemetry/feature/state';
 import { chainOf } from './chain.js';
 import { type ChartSources, readCharts, trailMs } from './charts.js';
 import { type IncidentEntries, incidentsIn, periodOf } from './entries.js';

@@ -1,6 +1,6 @@
 /** What a node keeps beside its incident log for the reports, in the files `reports.json` and `report-notes.json`. */
 import { type ExaminedService, groupBy, type Person, type ReportChart, type ReportEvent } from '@starling/contract';
-import { type StateDeclaration, stored } from '../../core/state.js';
+import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 
 export const reportLimits = {
   /** The evidence of this many incidents is kept. Warnings lose their evidence before the critical incidents of the last month. */

@@ -15,7 +15,7 @@
 import { parseIncidentId, ProblemError } from '@starling/contract';
 import { findIncident, type LoggedIncident } from '../../core/incidents/incident.js';
 import type { Feature, FeatureContext } from '../../core/feature.js';
-import type { NoSettings } from '../../core/base/feature.js';
+import type { NoSettings } from '@starling/telemetry/feature/feature';
 import type { Needs } from '../../core/needs.js';
 import type { ChartSources } from './charts.js';
 import { finderViewOf } from '../../core/finder.js';

@@ -7,7 +7,7 @@ import { printable, ProblemError, rejectRequest } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
 import type { FeatureContext } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
-import { majorityClockOf, replicateMemberEntries } from '../../core/replicated/member-entries.js';
+import { majorityClockOf, replicateMemberEntries } from '@starling/telemetry/replicated/member-entries';
 import { fittingNotes, type Note, notesFile } from './kept.js';
 import { noteIdOf, withoutWithdrawn } from './note-ids.js';
 import { encodeNote, incidentNotesKind, maxNoteBytes, noteLifetimeMs, noteOfEntry } from './record.js';

@@ -2,7 +2,7 @@
  * Masks the private parts of a label of an application. People tell series apart by their labels, so a label passes whole
  * unless it has an IP address, a mail address, the credentials or the query of a URL, or a key in a path.
  */
-import { withoutAddresses } from './addresses.js';
+import { withoutAddresses } from '@starling/telemetry/machine/masked-addresses';
 import { quoteSitePath } from './paths.js';
 import { gap } from './values.js';
 

@@ -2,7 +2,7 @@
  * The interface through which features read Kubernetes Nodes, pods and workloads. `services/node/src/kubernetes` implements
  * it.
  */
-import type { MetricsLabels } from '../metrics-labels.js';
+import type { MetricsLabels } from '@starling/telemetry/machine/metrics-labels';
 import type { ClusterNetworkPolicy } from './network-policies.js';
 import type { Amounts, ClusterNamespace, ClusterReplicaSet, Labels, Obstacle, PodState, WorkloadPod } from './pods.js';
 import type { RouteWatch } from './routes.js';

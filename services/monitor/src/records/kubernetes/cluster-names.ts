@@ -1,6 +1,6 @@
 /** Connects the scope by which records identify a Kubernetes cluster with the name that its owner has given the cluster. */
 import { groupBy, kubernetesClusterOf, type NodeStatus } from '@starling/contract';
-import { derived } from '../derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 import type { FinderView } from '../finder-view.js';
 import { machinesKind } from './machines-record.js';
 

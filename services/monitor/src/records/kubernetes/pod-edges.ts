@@ -1,12 +1,12 @@
 /** Pod edges records (kind 115): the Services that the workloads of one machine use (PROTOCOL 4.17). */
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder-view.js';
-import type { RecordKind } from '../record-kind.js';
-import { codecOf, field } from '../fields.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field } from '@starling/telemetry/records/fields';
 import { portField } from '../served-ports.js';
 import { append } from './agreement.js';
-import { firstItems } from '../shrinking.js';
-import { derived } from '../derived.js';
+import { firstItems } from '@starling/telemetry/records/shrinking';
+import { derived } from '@starling/telemetry/records/derived';
 import { isFailing, type Use } from '../used-ports.js';
 
 export interface ServiceUse extends Pick<Use, 'port' | 'state' | 'sinceMs' | 'isRefused' | 'awaitsServer'> {

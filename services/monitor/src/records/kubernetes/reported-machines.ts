@@ -6,7 +6,7 @@ import { groupBy, type NodeStatus } from '@starling/contract';
 import type { FinderView } from '../finder-view.js';
 import { agreeOnReports, membersByScope } from './agreement.js';
 import { type MachineReport, machinesKind } from './machines-record.js';
-import { derived } from '../derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 
 export interface ReportedMachine extends MachineReport {
   readonly scope: string;

@@ -1,6 +1,6 @@
 /** The form of the records in which the few watchers of the Kubernetes API tell all nodes what they see (PROTOCOL 4.17). */
-import type { RecordKind } from '../record-kind.js';
-import { type Field, field } from '../fields.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { type Field, field } from '@starling/telemetry/records/fields';
 import type { ReportFacts } from './report-facts.js';
 import { maxReasonBytes } from './report-texts.js';
 

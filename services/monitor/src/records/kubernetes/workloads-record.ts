@@ -1,7 +1,7 @@
 /** Workloads records (kind 34): what the watchers of a Kubernetes cluster know about its workloads (PROTOCOL 4.17). */
 import { groupBy } from '@starling/contract';
 import type { FinderView } from '../finder-view.js';
-import { codecOf, field } from '../fields.js';
+import { codecOf, field } from '@starling/telemetry/records/fields';
 import { agreeOnReports, membersByScope } from './agreement.js';
 import { machinesKind } from './machines-record.js';
 import { reportFactsField } from './report-facts.js';
@@ -14,8 +14,8 @@ import {
   type WatcherKind,
   type WatcherRecord,
 } from './reports.js';
-import { firstItemsOf } from '../shrinking.js';
-import { derived } from '../derived.js';
+import { firstItemsOf } from '@starling/telemetry/records/shrinking';
+import { derived } from '@starling/telemetry/records/derived';
 
 /**
  * What a report says about the workload in its `name`:

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { FinderView } from '../../core/finder.js';
-import { formatState, parseState } from '../../core/state.js';
+import { formatState, parseState } from '@starling/telemetry/feature/state';
 import { Availability, availabilityFile } from './availability.js';
 import { SiteTimelines } from './site-timelines.js';
 import type { CheckVerdict } from './verdicts.js';

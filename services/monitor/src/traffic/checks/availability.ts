@@ -8,7 +8,7 @@
 import { BoundedMap } from '@starling/gossip';
 import { maxChecks } from '../../core/policy/limits.js';
 import { confirmedEntries } from '../../core/replicated/confirmed-entries.js';
-import { type StateDeclaration, stored } from '../../core/state.js';
+import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { type SpanName, spanNames, type Totals } from './record.js';
 import { type GoodTimes, noteGoodTime } from './counted-harm.js';
 import { mergeSlots, type Slot } from './slot-merge.js';

@@ -1,7 +1,7 @@
 /** Stores the timelines of sites and hands them on, so that a restarted or new node shows the same last hour as its peers. */
 import type { FeatureContext } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
-import { type StateDeclaration, stored } from '../../core/state.js';
+import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import type { SiteTimelines, SpansBySite } from './site-timelines.js';
 import { quorumOf } from './slot-merge.js';
 import { maxSpans, type RequestHarm, type Span } from './timeline.js';

@@ -22,7 +22,7 @@ import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import type { ProbeResult, Probes } from '../../platform/probes/probes.js';
 import { policyStatusKind } from '../../core/policy/record.js';
 import type { FeatureContext, Provider } from '../../core/feature.js';
-import { FeatureStartError, type Reading } from '../../core/base/feature.js';
+import { FeatureStartError, type Reading } from '@starling/telemetry/feature/feature';
 import type { Needs } from '../../core/needs.js';
 import { openEntranceSource, sourceSettings } from '../entrances/node.js';
 import type { SuccessesOf } from '../entrances/dead-ends.js';
@@ -62,13 +62,13 @@ import {
   withTimeline,
 } from './report.js';
 import { entrancesFile } from '../entrances/saved-entrances.js';
-import { noteBlindSpot, unprobedSubject } from '../../core/blind-spots.js';
+import { noteBlindSpot, unprobedSubject } from '@starling/telemetry/records/blind-spots';
 import { reportUnwatched } from '../entrances/unwatched-report.js';
 import { votesFile } from './saved-votes.js';
 import { maxSecretsBytes, Secrets } from './secrets.js';
 import { quorumOf } from './slot-merge.js';
 import { trialHandler, trialSettings } from './trial.js';
-import { derived } from '../../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 
 function readEntranceMode(text: string): Result<'notify' | 'show' | 'off'> {
   if (text !== 'auto') return readOneOf('notify', 'show', 'off')(text);

@@ -40,7 +40,7 @@ import {
 } from './record.js';
 import { maxChecks } from '../../core/policy/limits.js';
 import { maxListedEntrances } from '../../records/entrances/record.js';
-import type { State } from '../../core/state.js';
+import type { State } from '@starling/telemetry/feature/state';
 import { OwnDelay } from '../../core/verdicts/own-delay.js';
 import type { SavedVotes } from './saved-votes.js';
 import { SiteTimelines } from './site-timelines.js';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { validPolicy } from '../../core/policy/policy.fixture.js';
-import { VirtualTime } from '../../platform/virtual-time.fixture.js';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { OwnDelay } from '../../core/verdicts/own-delay.js';
 import { Prober } from './prober.js';
 

@@ -3,15 +3,15 @@
  * target the node's own machine.
  */
 import { Reader, Writer } from '@starling/gossip/format';
-import type { RecordKind } from '../../records/record-kind.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { maxChecks } from '../../core/policy/limits.js';
 import { maxListedEntrances } from '../../records/entrances/record.js';
 import { isFailure, outcomeCodes, type ProbeOutcome } from '../../platform/probes/outcomes.js';
 import type { ProbeResult } from '../../platform/probes/probes.js';
-import { codecOf, field } from '../../records/fields.js';
+import { codecOf, field } from '@starling/telemetry/records/fields';
 import { type Quality, qualityField } from '../../core/verdicts/quality.js';
 import { stripSlots } from '../../platform/probes/strip.js';
-import { firstItems, isEmptyList } from '../../records/shrinking.js';
+import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
 
 export interface Vote extends ProbeResult {
   /** Identifies the service check to which this result belongs. */

@@ -3,7 +3,7 @@
  * dates.
  */
 import { toHex } from '@starling/gossip/format';
-import { decodeStored, type StateDeclaration, stored } from '../../core/state.js';
+import { decodeStored, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { type CheckQuality, checkQualityKind, type LastPass, lastPassesKind, type Votes, votesKind } from './record.js';
 
 export interface SavedVotes extends Votes {

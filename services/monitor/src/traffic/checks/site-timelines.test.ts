@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { FinderView } from '../../core/finder.js';
-import { encodePages } from '../../core/replicated/handover-payloads.js';
-import { formatState, parseState } from '../../core/state.js';
+import { encodePages } from '@starling/telemetry/replicated/handover-payloads';
+import { formatState, parseState } from '@starling/telemetry/feature/state';
 import type { CountedRequests } from '../../records/request-counts.js';
 import { Availability } from './availability.js';
 import { timelinesFile } from './lasting-timelines.js';

@@ -10,7 +10,7 @@ import type { PassSeries } from '../../core/causes/subject.js';
 import type { FinderView } from '../../core/finder.js';
 import { median } from '../../core/verdicts/attempts.js';
 import type { Verdict } from '../../core/verdicts/verdict.js';
-import { derived } from '../../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 import {
   alarmsIn,
   type PlacedCounter,

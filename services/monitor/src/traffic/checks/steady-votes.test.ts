@@ -1,7 +1,7 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { finderViewOf } from '../../core/finder.js';
-import type { RecordKind } from '../../records/record-kind.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { type Entrance, entrancesKind } from '../../records/entrances/record.js';
 import { emptyStrip, markStrip } from '../../platform/probes/strip.js';
 import { checkOfEntrance } from '../entrances/entrance-checks.js';

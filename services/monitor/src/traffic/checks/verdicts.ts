@@ -6,7 +6,7 @@
 import { type NodeStatus, zoneOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../../core/finder.js';
-import { nodeById } from '../../core/find-node.js';
+import { nodeById } from '@starling/telemetry/members/find-node';
 import type { Assignment } from './assignment.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { outsideProbersOf } from '../../core/policy/outside-probers.js';

@@ -8,7 +8,7 @@
  */
 import { type Address, BoundedMap, limits, type NodeId } from '@starling/gossip';
 import { canonicalIp } from '@starling/runtime';
-import { isLoopback } from '../../platform/machine/connections.js';
+import { isLoopback } from '@starling/telemetry/machine/connections';
 import { type Match, tagOf } from '../../records/served-ports.js';
 import type { Edge } from './edges.js';
 import { type Flow } from './flows.js';

@@ -1,6 +1,6 @@
 /** Names the clients of an edge by their systemd units, and recognizes clients that are no services. */
-import type { Machine } from '../../platform/machine/machine.js';
-import { publicUnitName, purposeOf } from '../../platform/machine/unit-names.js';
+import type { Machine } from '@starling/telemetry/machine/machine';
+import { publicUnitName, purposeOf } from '@starling/telemetry/machine/unit-names';
 import { type Edge, isEarned } from './edges.js';
 import { dependencyLimits } from '../../records/used-ports.js';
 import { readOwnedSockets } from './ss.js';

@@ -3,9 +3,9 @@
  * connection leaves no other evidence. The counters cover the whole machine, so only a rise above their usual rate counts.
  */
 import { provisionalMs } from '../../platform/learning.js';
-import { ownNamespace } from '../../platform/machine/connections.js';
-import type { Machine } from '../../platform/machine/machine.js';
-import { parseTcpCounters } from '../../platform/machine/proc.js';
+import { ownNamespace } from '@starling/telemetry/machine/connections';
+import type { Machine } from '@starling/telemetry/machine/machine';
+import { parseTcpCounters } from '@starling/telemetry/machine/proc';
 import { traceWindowMs } from './flows.js';
 
 const windowMs = 60_000;

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { parseSubject, subjectId } from '../../core/causes/subject.js';
-import { parseTcpSockets } from '../../platform/machine/connections.js';
+import { parseTcpSockets } from '@starling/telemetry/machine/connections';
 import { dependencyGraph } from './graph.js';
 import { PortJudge } from './ports.js';
 import { incoming, listen, outgoing, type Socket, Town, type TownMachine } from './town.fixture.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseTcpSockets } from '../../platform/machine/connections.js';
+import { parseTcpSockets } from '@starling/telemetry/machine/connections';
 import { FlowSorter, sortIntoFlows } from './flows.js';
 
 it('a connection from port 20000 to port 50051 is outgoing on a machine whose client ports begin at 1024', () => {

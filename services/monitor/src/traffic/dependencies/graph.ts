@@ -10,8 +10,8 @@ import {
   subjectId,
 } from '../../core/causes/subject.js';
 import type { FinderView } from '../../core/finder.js';
-import { nodeById } from '../../core/find-node.js';
-import { serviceNameOf } from '../../platform/machine/unit-names.js';
+import { nodeById } from '@starling/telemetry/members/find-node';
+import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import { servedPortsKind, tagOf } from '../../records/served-ports.js';
 import { serviceReportsKind } from '../../records/service-reports.js';
 import { sshPort } from './flows.js';

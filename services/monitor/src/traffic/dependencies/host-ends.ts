@@ -4,8 +4,8 @@
  */
 import type { EngineEvent, NodeId, Now } from '@starling/gossip';
 import type { Needs } from '../../core/needs.js';
-import { isLoopback } from '../../platform/machine/connections.js';
-import { orUnknown } from '../../platform/machine/errors.js';
+import { isLoopback } from '@starling/telemetry/machine/connections';
+import { orUnknown } from '@starling/telemetry/machine/errors';
 import type { Probes } from '../../platform/probes/probes.js';
 import {
   type Match,

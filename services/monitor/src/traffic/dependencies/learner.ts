@@ -15,10 +15,10 @@ import {
   readTcpSockets,
   socketsPerSlice,
   type TcpSocket,
-} from '../../platform/machine/connections.js';
-import { orUnknown } from '../../platform/machine/errors.js';
-import { known, type Result, unknownIfUnread } from '../../platform/machine/files.js';
-import type { Machine } from '../../platform/machine/machine.js';
+} from '@starling/telemetry/machine/connections';
+import { orUnknown } from '@starling/telemetry/machine/errors';
+import { known, type Result, unknownIfUnread } from '@starling/telemetry/machine/files';
+import type { Machine } from '@starling/telemetry/machine/machine';
 import { Counters } from './counters.js';
 import type { Edge, EdgeLedger, EdgeScan } from './edges.js';
 import { type Flows, FlowSorter } from './flows.js';

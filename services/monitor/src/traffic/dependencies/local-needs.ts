@@ -7,7 +7,7 @@ import type { NodeId } from '@starling/gossip/format';
 import { type Need, subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
 import { localServicesKind } from '../../records/local-services.js';
-import { serviceNameOf } from '../../platform/machine/unit-names.js';
+import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import { type PortState, servedPortsKind } from '../../records/served-ports.js';
 import { areUnusual, type ServiceReport, serviceReportsKind, unixPort } from '../../records/service-reports.js';
 

@@ -3,12 +3,12 @@
  * and behind loopback ports with unnamed clients. Each port of the machine may need them (local-needs.ts).
  */
 import type { FeatureContext } from '../../core/feature.js';
-import { noteBlindSpot } from '../../core/blind-spots.js';
+import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import { type LocalService, localServicesKind } from '../../records/local-services.js';
-import { endingOfUnit } from '../../platform/machine/endings.js';
-import { ifUnread } from '../../platform/machine/errors.js';
-import { scanIntervalMs } from '../../platform/machine/machine.js';
-import { publicUnitName } from '../../platform/machine/unit-names.js';
+import { endingOfUnit } from '@starling/telemetry/machine/endings';
+import { ifUnread } from '@starling/telemetry/machine/errors';
+import { scanIntervalMs } from '@starling/telemetry/machine/machine';
+import { publicUnitName } from '@starling/telemetry/machine/unit-names';
 import { type EdgeLedger, edgeLimits } from './edges.js';
 
 type Context = Pick<FeatureContext, 'self' | 'machine' | 'network' | 'clock' | 'scheduler' | 'publish' | 'blindSpots'>;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
 import { MadeUpNamespace, type Outcome } from './namespaces.fixture.js';
 import { NamespaceOwners, type NamespaceSource, type SavedOwner } from './namespaces.js';
 

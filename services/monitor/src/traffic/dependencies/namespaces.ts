@@ -5,10 +5,10 @@
 import { groupBy } from '@starling/contract';
 import { maxListedShortCalls, type ShortCall } from '../../records/kubernetes/pod-edges.js';
 import { servicesIn } from '../../platform/kubernetes/service-sets.js';
-import { isLoopback, tcpStates } from '../../platform/machine/connections.js';
-import { addressesOf } from '../../platform/machine/container-names.js';
-import { orUnknown } from '../../platform/machine/errors.js';
-import { hasSeparateNetwork, type Namespace } from '../../platform/machine/network-namespaces.js';
+import { isLoopback, tcpStates } from '@starling/telemetry/machine/connections';
+import { addressesOf } from '@starling/telemetry/machine/container-names';
+import { orUnknown } from '@starling/telemetry/machine/errors';
+import { hasSeparateNetwork, type Namespace } from '@starling/telemetry/machine/network-namespaces';
 import { EdgeLedger, isEarned, type SavedEdge, type ServerState, type Sighting } from './edges.js';
 import { emptyFlow, type Flow, sortIntoFlows } from './flows.js';
 import {

@@ -13,12 +13,12 @@
  * A server also judges its own ports by what their clients need (ports.ts), and the ledger of ports reports the result.
  */
 import { readOneOf, setting } from '@starling/runtime';
-import { noteBlindSpot } from '../../core/blind-spots.js';
+import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import type { Feature, FeatureContext, RunningFeature } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { namespaceFilter } from '../../platform/kubernetes/selection.js';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
-import { consumerSettings, publishesNames } from '../../platform/machine/settings.js';
+import { consumerSettings, publishesNames } from '@starling/telemetry/machine/settings';
 import { probeSettings } from '../../platform/probes/settings.js';
 import { learnAboutContainers } from './containers/node.js';
 import { dependencyFindings } from './findings.js';
@@ -29,7 +29,7 @@ import { LocalServices } from './local-services.js';
 import { learnPodEdges } from './pods.js';
 import { dependenciesFile } from './stored.js';
 import { Watcher } from './watcher.js';
-import { derived } from '../../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 
 const settings = {
   dependencies: setting(

@@ -5,7 +5,7 @@
 import type { NodeId } from '@starling/gossip/format';
 import type { FeatureContext } from '../../core/feature.js';
 import type { FinderView } from '../../core/finder.js';
-import { nodeById } from '../../core/find-node.js';
+import { nodeById } from '@starling/telemetry/members/find-node';
 import { podEdgesKind, type ShortCall } from '../../records/kubernetes/pod-edges.js';
 
 /** Returns a function that lists the short calls of the other live nodes in a view. */

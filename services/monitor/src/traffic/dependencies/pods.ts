@@ -5,10 +5,10 @@
 import type { FeatureContext, RunningFeature } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { currentViewOf } from '../../core/finder.js';
-import { noteBlindSpot } from '../../core/blind-spots.js';
+import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import { applicationMapOf, entriesForRecord, maxListedUses, podEdgesKind } from '../../records/kubernetes/pod-edges.js';
 import { clusterViewOf, reportsAbout } from '../../records/kubernetes/workloads-record.js';
-import { addressesOf } from '../../platform/machine/container-names.js';
+import { addressesOf } from '@starling/telemetry/machine/container-names';
 import { NamespaceOwners, type NamespaceSource } from './namespaces.js';
 import { followShortCalls } from './pod-short-calls.js';
 import { isWatcher } from './pools.js';

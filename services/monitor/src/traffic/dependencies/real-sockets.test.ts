@@ -4,10 +4,10 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { networkInterfaces } from 'node:os';
 import type { Scheduler } from '@starling/runtime';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { readTcpSockets } from '../../platform/machine/connections.js';
-import { openMachine } from '../../platform/machine/machine.js';
-import { openSystemHost } from '../../platform/machine/system-host.js';
-import { VirtualTime } from '../../platform/virtual-time.fixture.js';
+import { readTcpSockets } from '@starling/telemetry/machine/connections';
+import { openMachine } from '@starling/telemetry/machine/machine';
+import { openSystemHost } from '@starling/telemetry/machine/system-host';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { sortIntoFlows } from './flows.js';
 import { readOwnedSockets, readSilence } from './ss.js';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { entriesForRecord, podEdgesKind, type ServiceUse } from '../../records/kubernetes/pod-edges.js';
 import { readTarget } from '../../platform/kubernetes/service-sets.js';
-import { VirtualTime } from '../../platform/virtual-time.fixture.js';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { ServiceNames } from './service-names.js';
 import { isFailing } from '../../records/used-ports.js';
 

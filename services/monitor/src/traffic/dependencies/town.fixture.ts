@@ -6,15 +6,15 @@ import { createLog, TaskGroup } from '@starling/runtime';
 import type { RunningFeature } from '../../core/feature.js';
 import { contextOf, settingsOf, unused } from '../../core/context.fixture.js';
 import { type FinderView, type FindingDraft, finderViewOf } from '../../core/finder.js';
-import type { RecordKind } from '../../records/record-kind.js';
-import type { ReadOptions } from '../../platform/machine/host.js';
-import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import type { ReadOptions } from '@starling/telemetry/machine/host';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
 import type { ProbeRequest, ProbeResult } from '../../platform/probes/probes.js';
 import { servedPortsKind, tagOf } from '../../records/served-ports.js';
-import { MemoryDirectory, VirtualTime } from '../../platform/virtual-time.fixture.js';
+import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { dependenciesFeature } from './node.js';
 import { dependenciesKind } from '../../records/used-ports.js';
-import { publishingTo } from '../../core/record-publisher.fixture.js';
+import { publishingTo } from '../../../../telemetry/src/records/record-publisher.fixture.js';
 
 export interface Socket {
   readonly localPort: number;

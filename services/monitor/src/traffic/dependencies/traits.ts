@@ -1,11 +1,11 @@
 /** The record with the facts that the graph needs to read the learned edges of a machine (PROTOCOL 4.24). */
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../../core/finder.js';
-import type { RecordKind } from '../../records/record-kind.js';
-import { codecOf, field } from '../../records/fields.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { codecOf, field } from '@starling/telemetry/records/fields';
 import { portField } from '../../records/served-ports.js';
 import { dependenciesKind } from '../../records/used-ports.js';
-import { firstItemsOf } from '../../records/shrinking.js';
+import { firstItemsOf } from '@starling/telemetry/records/shrinking';
 
 /** A client has moved from one port of a server to another port, as in a blue/green deployment. */
 export interface PortMove {

@@ -2,9 +2,9 @@
 import { decodeOwner } from '@starling/contract';
 import { formatHostPort } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
-import { noteRead } from '../../core/blind-spots.js';
-import { ownNamespace } from '../../platform/machine/connections.js';
-import { scanIntervalMs } from '../../platform/machine/machine.js';
+import { noteRead } from '@starling/telemetry/records/blind-spots';
+import { ownNamespace } from '@starling/telemetry/machine/connections';
+import { scanIntervalMs } from '@starling/telemetry/machine/machine';
 import { servedPortsKind } from '../../records/served-ports.js';
 import { serviceReportsKind } from '../../records/service-reports.js';
 import { containerLinksKind } from './containers/links.js';

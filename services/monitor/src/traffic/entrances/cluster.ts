@@ -2,7 +2,7 @@
 import type { NodeId } from '@starling/gossip/format';
 import type { FeatureContext } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
-import { noteBlindSpot, noteRead } from '../../core/blind-spots.js';
+import { noteBlindSpot, noteRead } from '@starling/telemetry/records/blind-spots';
 import type { DeclaredSites, EntranceSource } from '../../records/entrances/declaration.js';
 import { entranceCountOf, entrancesKind, proberCountFor } from '../../records/entrances/record.js';
 import { watcherCount } from '../../records/kubernetes/agreement.js';

@@ -2,10 +2,10 @@
 import { decodeContainer } from '@starling/contract';
 import { type ContainerPorts, type Declaration, entranceLabel } from '../../records/entrances/declaration.js';
 import type { Entrance } from '../../records/entrances/record.js';
-import type { ContainerEngine } from '../../platform/machine/container-engine.js';
-import { endingOfContainer } from '../../platform/machine/endings.js';
-import type { ListedContainer } from '../../platform/machine/engine-api.js';
-import { serviceNameOf } from '../../platform/machine/unit-names.js';
+import type { ContainerEngine } from '@starling/telemetry/machine/container-engine';
+import { endingOfContainer } from '@starling/telemetry/machine/endings';
+import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
+import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import type { Probes } from '../../platform/probes/probes.js';
 import { allowListsOf, containerSites, type LocalDeclaration, type LocalSites } from './containers.js';
 import { DeclaredPorts } from './declared-ports.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseContainers } from '../../platform/machine/engine-api.js';
+import { parseContainers } from '@starling/telemetry/machine/engine-api';
 import { containerSites, type LocalSites } from './containers.js';
 import { PublishedPorts } from './published-ports.js';
 

@@ -1,8 +1,8 @@
 /** Reads entrances from the published ports of containers, and from the labels that Traefik and Caddy route by. */
 import { type Declaration, entranceLabel } from '../../records/entrances/declaration.js';
 import type { UnwatchedReason, UnwatchedSite } from '../../records/entrances/record.js';
-import type { ListedContainer } from '../../platform/machine/engine-api.js';
-import { serviceNameOf } from '../../platform/machine/unit-names.js';
+import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
+import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import { choiceOf, entranceNameOf, requestHostOf, requestPathOf, shortestPaths } from './names.js';
 import type { WebPort } from './published-ports.js';
 import { admitOnly, type PathAccess, unknownRefusal } from './servers/access.js';

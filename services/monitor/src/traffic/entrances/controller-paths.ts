@@ -8,7 +8,7 @@
  * probers list the gap. A minority casts no doubt, since one firewalled or lying member could otherwise hide an outage.
  */
 import { gapReasonOf, groupBy, type NodeStatus } from '@starling/contract';
-import { blindSpotsKind, noteBlindSpot, watchedSourcesOf } from '../../core/blind-spots.js';
+import { blindSpotsKind, noteBlindSpot, watchedSourcesOf } from '@starling/telemetry/records/blind-spots';
 import type { FeatureContext } from '../../core/feature.js';
 import { currentViewOf } from '../../core/finder.js';
 import type { Needs } from '../../core/needs.js';

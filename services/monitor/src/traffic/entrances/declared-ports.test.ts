@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ListedContainer } from '../../platform/machine/engine-api.js';
+import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
 import { DeclaredPorts } from './declared-ports.js';
 
 const hourMs = 3_600_000;

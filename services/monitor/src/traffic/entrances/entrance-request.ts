@@ -3,7 +3,7 @@
  * can choose only the path and the scheme. The address and the ports always come from the declaration.
  */
 import { type Declaration, isHostName } from '../../records/entrances/declaration.js';
-import { isLoopback } from '../../platform/machine/connections.js';
+import { isLoopback } from '@starling/telemetry/machine/connections';
 import { CookieJar } from '../../platform/probes/cookie-jar.js';
 import type { ProbeRequest, ProbeResult } from '../../platform/probes/probes.js';
 

@@ -1,6 +1,6 @@
 /** What a host remembers about its entrances across a restart, beside the list that it has published (saved-entrances.ts). */
 import type { Scheduler } from '@starling/runtime';
-import { type State, type StateDeclaration, stored } from '../../core/state.js';
+import { type State, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import type { ContainerPorts } from '../../records/entrances/declaration.js';
 import { type Entrance, type EntranceList, isFailing, usualAnswers } from '../../records/entrances/record.js';
 import type { DeadEndOutage } from './dead-ends.js';

@@ -2,7 +2,7 @@
 import type { ExpectedPort } from '../../records/entrances/declaration.js';
 import { MachineEntrances } from './machine.js';
 import { sourceSettings } from './node.js';
-import type { Machine } from '../../platform/machine/machine.js';
+import type { Machine } from '@starling/telemetry/machine/machine';
 import { contextOf, settingsOf, unused } from '../../core/context.fixture.js';
 
 export interface MachineParts {

@@ -15,10 +15,10 @@ import type {
   ExpectedPort,
 } from '../../records/entrances/declaration.js';
 import type { Entrance, UnwatchedSite } from '../../records/entrances/record.js';
-import { scanIntervalMs } from '../../platform/machine/machine.js';
-import type { Port } from '../../platform/machine/ports.js';
-import { type consumerSettings, publishesNames } from '../../platform/machine/settings.js';
-import { serviceNameOf } from '../../platform/machine/unit-names.js';
+import { scanIntervalMs } from '@starling/telemetry/machine/machine';
+import type { Port } from '@starling/telemetry/machine/ports';
+import { type consumerSettings, publishesNames } from '@starling/telemetry/machine/settings';
+import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import { type choiceSettings, withChosenPaths, withoutLeftOut } from './choices.js';
 import { ContainerEntrances } from './container-entrances.js';
 import { type LocalDeclaration, type LocalSites, portDeclaration } from './containers.js';

@@ -21,7 +21,7 @@ import type { FeatureContext } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import type { EntranceSource, ExpectedPort } from '../../records/entrances/declaration.js';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
-import { consumerSettings, expectationSettings, watchedParts } from '../../platform/machine/settings.js';
+import { consumerSettings, expectationSettings, watchedParts } from '@starling/telemetry/machine/settings';
 import { choiceSettings } from './choices.js';
 import { ClusterEntrances } from './cluster.js';
 import { MachineEntrances } from './machine.js';

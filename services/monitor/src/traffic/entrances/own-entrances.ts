@@ -20,7 +20,7 @@ import {
   isFailing,
 } from '../../records/entrances/record.js';
 import { noResult, type ProbeRequest, type ProbeResult } from '../../platform/probes/probes.js';
-import type { State } from '../../core/state.js';
+import type { State } from '@starling/telemetry/feature/state';
 import type { Assignment } from '../checks/assignment.js';
 import { DeadEnds, type SuccessesOf } from './dead-ends.js';
 import { allowedOutageMs, checkOfEntrance, entranceIntervalMs, variantLimits } from './entrance-checks.js';

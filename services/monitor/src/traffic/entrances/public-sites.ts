@@ -9,9 +9,9 @@
  */
 import { groupBy } from '@starling/contract';
 import { BoundedMap } from '@starling/gossip';
-import { noteBlindSpot } from '../../core/blind-spots.js';
+import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import type { FeatureContext } from '../../core/feature.js';
-import { nodeById } from '../../core/find-node.js';
+import { nodeById } from '@starling/telemetry/members/find-node';
 import { currentViewOf, type FinderView } from '../../core/finder.js';
 import type { Needs } from '../../core/needs.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';

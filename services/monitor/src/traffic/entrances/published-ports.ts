@@ -3,7 +3,7 @@
  * well-known other protocols are never touched, and any other port is asked once (platform/probes/protocol-exchange.ts).
  */
 import type { Entrance } from '../../records/entrances/record.js';
-import type { ListedContainer, TcpPort } from '../../platform/machine/engine-api.js';
+import type { ListedContainer, TcpPort } from '@starling/telemetry/machine/engine-api';
 import type { ProbeResult, Probes } from '../../platform/probes/probes.js';
 
 export interface WebPort extends Pick<TcpPort, 'port' | 'address'> {

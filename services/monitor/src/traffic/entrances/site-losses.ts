@@ -4,7 +4,7 @@
  * server's configuration became unreadable, is lost.
  */
 import { gapReasonOf } from '@starling/contract';
-import { lossDelayMs } from '../../core/blind-spots.js';
+import { lossDelayMs } from '@starling/telemetry/records/blind-spots';
 import type { FeatureContext } from '../../core/feature.js';
 import type { DeclaredSites } from '../../records/entrances/declaration.js';
 import type { Entrance, UnwatchedSite } from '../../records/entrances/record.js';

@@ -4,7 +4,7 @@
  * address that the server sees as its client.
  */
 import { isIP } from 'node:net';
-import { isLoopback } from '../../platform/machine/connections.js';
+import { isLoopback } from '@starling/telemetry/machine/connections';
 import type { Declaration, DeclaredSites, Variant } from '../../records/entrances/declaration.js';
 import type { UnwatchedReason, UnwatchedSite } from '../../records/entrances/record.js';
 import type { LocalDeclaration, SiteSockets } from './containers.js';

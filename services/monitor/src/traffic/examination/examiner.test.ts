@@ -2,13 +2,13 @@ import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { Graph } from '../../core/causes/graph.js';
 import { subjectId } from '../../core/causes/subject.js';
-import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
 import { servedPortsKind } from '../../records/served-ports.js';
 import { reportLimits, type ServiceReport, serviceReportsKind } from '../../records/service-reports.js';
 import { Examiner } from './examiner.js';
 import { LogJudge, maxLogBytes } from './log-judge.js';
 import { maxSubjects } from './services.js';
-import { publishingTo } from '../../core/record-publisher.fixture.js';
+import { publishingTo } from '../../../../telemetry/src/records/record-publisher.fixture.js';
 import { contextOf } from '../../core/context.fixture.js';
 
 /**

@@ -8,15 +8,20 @@ import type { Needs } from '../../core/needs.js';
 import { kindOf } from '../../core/finding-kinds.js';
 import { podEdgesKind } from '../../records/kubernetes/pod-edges.js';
 import { localServicesKind } from '../../records/local-services.js';
-import { ifUnread } from '../../platform/machine/errors.js';
-import { scanIntervalMs } from '../../platform/machine/machine.js';
-import { isContainerUnit, isWorkloadUnit, publicUnitName, workloadUnitOf } from '../../platform/machine/unit-names.js';
+import { ifUnread } from '@starling/telemetry/machine/errors';
+import { scanIntervalMs } from '@starling/telemetry/machine/machine';
+import {
+  isContainerUnit,
+  isWorkloadUnit,
+  publicUnitName,
+  workloadUnitOf,
+} from '@starling/telemetry/machine/unit-names';
 import { servedPortsKind } from '../../records/served-ports.js';
 import { hasSignOfFault, reportLimits, type ServiceReport, serviceReportsKind } from '../../records/service-reports.js';
 import type { LogJudge } from './log-judge.js';
 import { type LogReport, reportOnLog } from './log-report.js';
 import { listOtherServices } from './other-services.js';
-import { stateOfGroup } from '../../platform/machine/processes.js';
+import { stateOfGroup } from '@starling/telemetry/machine/processes';
 import { RecentSymptoms } from './recent-symptoms.js';
 import { Sampler } from './sampler.js';
 import type { Baselines } from './saved-waits.js';

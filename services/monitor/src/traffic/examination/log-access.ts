@@ -1,7 +1,7 @@
 /** Says before any outage which logs a node cannot read although it was told to, with the reason and the remedy. */
 import type { FeatureContext } from '../../core/feature.js';
-import { noteBlindSpot, noteRead, watchedSourcesOf } from '../../core/blind-spots.js';
-import type { Unknown } from '../../platform/machine/files.js';
+import { noteBlindSpot, noteRead, watchedSourcesOf } from '@starling/telemetry/records/blind-spots';
+import type { Unknown } from '@starling/telemetry/machine/files';
 import { LogJudge } from './log-judge.js';
 import { askJournal, ServiceLog } from './logs.js';
 

@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Graph } from '../../core/causes/graph.js';
 import { contextOf } from '../../core/context.fixture.js';
-import { known } from '../../platform/machine/files.js';
-import type { Machine } from '../../platform/machine/machine.js';
+import { known } from '@starling/telemetry/machine/files';
+import type { Machine } from '@starling/telemetry/machine/machine';
 import { LogJudge } from './log-judge.js';
 import { lastWordsOf } from './log-patterns.js';
 import { type LogReport, reportOnLog } from './log-report.js';

@@ -8,10 +8,10 @@
  */
 import { basename } from 'node:path/posix';
 import { withoutAddresses } from '../../platform/foreign-text.js';
-import { type Unknown, unknown } from '../../platform/machine/files.js';
-import type { FileStatus, OpenFile } from '../../platform/machine/host.js';
-import { type Machine, scanIntervalMs } from '../../platform/machine/machine.js';
-import { serviceNameOf } from '../../platform/machine/unit-names.js';
+import { type Unknown, unknown } from '@starling/telemetry/machine/files';
+import type { FileStatus, OpenFile } from '@starling/telemetry/machine/host';
+import { type Machine, scanIntervalMs } from '@starling/telemetry/machine/machine';
+import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import type { Excerpt } from './log-patterns.js';
 import { describeClosedFile, textBetween } from './log-source.js';
 

@@ -6,11 +6,11 @@
  * are counted (log-patterns.ts).
  */
 import { BoundedMap } from '@starling/gossip';
-import type { WatchedSources } from '../../core/blind-spots.js';
+import type { WatchedSources } from '@starling/telemetry/records/blind-spots';
 import { withoutAddresses } from '../../platform/foreign-text.js';
-import { reasonOf } from '../../platform/machine/errors.js';
-import { known, type Result, type Unknown, unknown } from '../../platform/machine/files.js';
-import type { Machine } from '../../platform/machine/machine.js';
+import { reasonOf } from '@starling/telemetry/machine/errors';
+import { known, type Result, type Unknown, unknown } from '@starling/telemetry/machine/files';
+import type { Machine } from '@starling/telemetry/machine/machine';
 import { type ErrorLine, reportLimits, type ServiceReport } from '../../records/service-reports.js';
 import { logMemoryMs } from './log-files.js';
 import {

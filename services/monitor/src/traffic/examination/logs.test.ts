@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { MemoryHost, systemError } from '../../platform/machine/memory-host.fixture.js';
-import type { Machine } from '../../platform/machine/machine.js';
+import { MemoryHost, systemError } from '../../../../telemetry/src/machine/memory-host.fixture.js';
+import type { Machine } from '@starling/telemetry/machine/machine';
 import { LogJudge } from './log-judge.js';
 import { compare, type Tally, tallyOf } from './log-patterns.js';
 import { namesServer } from './log-report.js';

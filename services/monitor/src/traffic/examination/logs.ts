@@ -1,10 +1,10 @@
 /** Reads the last minutes of a service's log, from the journal or the container engine, and from the service's log files. */
 import { quoteForeignText } from '../../platform/foreign-text.js';
-import { reasonOf } from '../../platform/machine/errors.js';
-import { type Unknown, unknown } from '../../platform/machine/files.js';
-import { type Machine, scanIntervalMs } from '../../platform/machine/machine.js';
-import { processesAt, processesIn } from '../../platform/machine/processes.js';
-import { isContainerUnit } from '../../platform/machine/unit-names.js';
+import { reasonOf } from '@starling/telemetry/machine/errors';
+import { type Unknown, unknown } from '@starling/telemetry/machine/files';
+import { type Machine, scanIntervalMs } from '@starling/telemetry/machine/machine';
+import { processesAt, processesIn } from '@starling/telemetry/machine/processes';
+import { isContainerUnit } from '@starling/telemetry/machine/unit-names';
 import { LogFile, openLogsOf, ownedLogsOf } from './log-files.js';
 import type { Excerpt } from './log-patterns.js';
 import type { Excerpts, Log } from './log-source.js';

@@ -15,12 +15,12 @@
  * the baseline, which takes no wait from below a symptom (usual-waits.ts). That sample also finds a stuck or frozen client
  * that no check covers.
  */
-import { noteBlindSpot } from '../../core/blind-spots.js';
+import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import type { Feature, FeatureContext } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { logSettings } from '../../platform/foreign-text/settings.js';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
-import { consumerSettings, publishesNames } from '../../platform/machine/settings.js';
+import { consumerSettings, publishesNames } from '@starling/telemetry/machine/settings';
 import { tagOf } from '../../records/served-ports.js';
 import { serviceReportsKind } from '../../records/service-reports.js';
 import { dependenciesKind } from '../../records/used-ports.js';

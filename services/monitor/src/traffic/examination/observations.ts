@@ -5,7 +5,7 @@ import { isWitnessedCause, leadOf, type LeadType } from '../../core/causes/leads
 import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.js';
 import type { FinderView } from '../../core/finder.js';
 import { kindOf } from '../../core/finding-kinds.js';
-import { nodeById } from '../../core/find-node.js';
+import { nodeById } from '@starling/telemetry/members/find-node';
 import {
   areUnusual,
   type ErrorLine,

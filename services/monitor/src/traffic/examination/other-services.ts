@@ -2,9 +2,9 @@
  * Chooses the services that are examined beside the path of a failing site. The graph lacks a service whose clients the kernel
  * does not name, such as an application behind a Unix socket, and the new errors of that service may be the only sign.
  */
-import { type Machine, scanIntervalMs } from '../../platform/machine/machine.js';
-import { usersOf } from '../../platform/machine/processes.js';
-import { isContainerUnit, purposeOf } from '../../platform/machine/unit-names.js';
+import { type Machine, scanIntervalMs } from '@starling/telemetry/machine/machine';
+import { usersOf } from '@starling/telemetry/machine/processes';
+import { isContainerUnit, purposeOf } from '@starling/telemetry/machine/unit-names';
 
 /** On a larger machine, the users of the further services are not read. */
 const maxRanked = 256;

@@ -1,8 +1,8 @@
 /** Reads the logs of a workload on this machine. The container runtime begins each line with its time. */
-import { workloadOfPod } from '../../platform/kubernetes/pod-names.js';
-import type { Unknown } from '../../platform/machine/files.js';
-import type { OpenFile } from '../../platform/machine/host.js';
-import type { Machine } from '../../platform/machine/machine.js';
+import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
+import type { Unknown } from '@starling/telemetry/machine/files';
+import type { OpenFile } from '@starling/telemetry/machine/host';
+import type { Machine } from '@starling/telemetry/machine/machine';
 import { describeClosedFile, type Excerpts, type Log, textBetween } from './log-source.js';
 
 const maxFiles = 8;

@@ -8,9 +8,9 @@ import { type Need, parseSubject, type Subject, type SubjectId, subjectId } from
 import type { FeatureContext } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { completeFinding, type FinderView, type FindingDraft } from '../../core/finder.js';
-import { noteBlindSpot, noteRead } from '../../core/blind-spots.js';
+import { noteBlindSpot, noteRead } from '@starling/telemetry/records/blind-spots';
 import { reportedClusters } from '../../records/kubernetes/workloads-record.js';
-import { ifUnread } from '../../platform/machine/errors.js';
+import { ifUnread } from '@starling/telemetry/machine/errors';
 import { type PodReport, podReportsKind, reportLimits } from '../../records/service-reports.js';
 import { LogJudge, reportedLines } from './log-judge.js';
 import { logFilesByWorkload, obstacleToPodLogs, PodLog } from './pod-logs.js';

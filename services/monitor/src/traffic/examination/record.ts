@@ -1,8 +1,8 @@
 /** The record in which a node publishes the usual waits at the pods of its machine (PROTOCOL 4.25). */
-import { codecOf, field } from '../../records/fields.js';
-import type { RecordKind } from '../../records/record-kind.js';
+import { codecOf, field } from '@starling/telemetry/records/fields';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { portField } from '../../records/served-ports.js';
-import { firstItemsOf } from '../../records/shrinking.js';
+import { firstItemsOf } from '@starling/telemetry/records/shrinking';
 import type { Load } from './usual-waits.js';
 
 /** The usual load of one port. */

@@ -9,14 +9,14 @@
  */
 import { groupBy } from '@starling/contract';
 import type { FeatureContext } from '../../core/feature.js';
-import { noteBlindSpot } from '../../core/blind-spots.js';
+import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import { podEdgesKind } from '../../records/kubernetes/pod-edges.js';
-import { readOwnInodes, type TcpSocket } from '../../platform/machine/connections.js';
-import { type Result, unknown } from '../../platform/machine/files.js';
-import { scanIntervalMs } from '../../platform/machine/machine.js';
-import { hasSeparateNetwork } from '../../platform/machine/network-namespaces.js';
-import { usersOf } from '../../platform/machine/processes.js';
-import { isContainerUnit, workloadUnitOf } from '../../platform/machine/unit-names.js';
+import { readOwnInodes, type TcpSocket } from '@starling/telemetry/machine/connections';
+import { type Result, unknown } from '@starling/telemetry/machine/files';
+import { scanIntervalMs } from '@starling/telemetry/machine/machine';
+import { hasSeparateNetwork } from '@starling/telemetry/machine/network-namespaces';
+import { usersOf } from '@starling/telemetry/machine/processes';
+import { isContainerUnit, workloadUnitOf } from '@starling/telemetry/machine/unit-names';
 import { reportLimits, type UnixClients } from '../../records/service-reports.js';
 import { LostConnections } from './lost-connections.js';
 import { Baselines } from './saved-waits.js';

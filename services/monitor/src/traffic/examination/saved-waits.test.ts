@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { encodePages } from '../../core/replicated/handover-payloads.js';
+import { encodePages } from '@starling/telemetry/replicated/handover-payloads';
 import { maxUsualValues } from '../../core/replicated/usual-values.js';
-import { formatState, parseState } from '../../core/state.js';
+import { formatState, parseState } from '@starling/telemetry/feature/state';
 import { waitLimits } from './record.js';
 import { Baselines, usualWaitsFile } from './saved-waits.js';
 import { edgeKeyOf } from './usual-waits.js';

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import type { Scheduler } from '@starling/runtime';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { isLinux, linuxSkipReason } from '../../../../../test/support/linux-only.js';
-import { openMachine } from '../../platform/machine/machine.js';
-import { openSystemHost } from '../../platform/machine/system-host.js';
-import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
-import { VirtualTime } from '../../platform/virtual-time.fixture.js';
+import { openMachine } from '@starling/telemetry/machine/machine';
+import { openSystemHost } from '@starling/telemetry/machine/system-host';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { ServerEnds } from './server-ends.js';
 
 const idle = { cancel: () => undefined };

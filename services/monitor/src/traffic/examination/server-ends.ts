@@ -6,9 +6,9 @@
  * nothing, whereas a lock makes requests pile up, or makes one connection after another late.
  */
 import { groupBy } from '@starling/contract';
-import { isLoopback, parseInSlices, type TcpSocket, tcpStates } from '../../platform/machine/connections.js';
-import { known, type Result, unknown, unknownIfUnread } from '../../platform/machine/files.js';
-import type { Machine } from '../../platform/machine/machine.js';
+import { isLoopback, parseInSlices, type TcpSocket, tcpStates } from '@starling/telemetry/machine/connections';
+import { known, type Result, unknown, unknownIfUnread } from '@starling/telemetry/machine/files';
+import type { Machine } from '@starling/telemetry/machine/machine';
 import { Lasting } from './lasting.js';
 import type { Connection } from './sockets.js';
 

@@ -4,7 +4,7 @@ import type { Graph } from '../../core/causes/graph.js';
 import { type Need, parseSubject, type Subject, type SubjectId, subjectId } from '../../core/causes/subject.js';
 import type { FinderView } from '../../core/finder.js';
 import { kindOf } from '../../core/finding-kinds.js';
-import { nodeById } from '../../core/find-node.js';
+import { nodeById } from '@starling/telemetry/members/find-node';
 import { applicationMapOf } from '../../records/kubernetes/pod-edges.js';
 import { servedPortsKind } from '../../records/served-ports.js';
 import {
@@ -16,7 +16,7 @@ import {
   unixPort,
   type Wait,
 } from '../../records/service-reports.js';
-import { isContainerUnit, serviceNameOf, workloadUnitOf } from '../../platform/machine/unit-names.js';
+import { isContainerUnit, serviceNameOf, workloadUnitOf } from '@starling/telemetry/machine/unit-names';
 
 type Records = Pick<FinderView, 'record'>;
 

@@ -1,9 +1,9 @@
 /** Asks `ss` which end of each TCP connection has sent last, and how long ago. That needs no knowledge of the protocol. */
-import { readOwnInodes } from '../../platform/machine/connections.js';
-import { known, type Result } from '../../platform/machine/files.js';
-import type { Machine } from '../../platform/machine/machine.js';
-import { parseTcpCounters } from '../../platform/machine/proc.js';
-import { publicUnitName } from '../../platform/machine/unit-names.js';
+import { readOwnInodes } from '@starling/telemetry/machine/connections';
+import { known, type Result } from '@starling/telemetry/machine/files';
+import type { Machine } from '@starling/telemetry/machine/machine';
+import { parseTcpCounters } from '@starling/telemetry/machine/proc';
+import { publicUnitName } from '@starling/telemetry/machine/unit-names';
 
 export interface Connection {
   /** The two addresses and ports, which identify the connection from one sample to the next. */

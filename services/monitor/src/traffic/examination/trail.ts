@@ -4,7 +4,7 @@ import type { Graph } from '../../core/causes/graph.js';
 import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.js';
 import type { FinderView } from '../../core/finder.js';
 import { kindOf } from '../../core/finding-kinds.js';
-import { nodeById } from '../../core/find-node.js';
+import { nodeById } from '@starling/telemetry/members/find-node';
 import { servedPortsKind } from '../../records/served-ports.js';
 import {
   areUnusual,

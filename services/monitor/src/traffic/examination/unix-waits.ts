@@ -4,8 +4,8 @@
  * suspect.
  */
 import type { Scheduler } from '@starling/runtime';
-import type { Result } from '../../platform/machine/files.js';
-import type { UnixListener } from '../../platform/machine/unix-sockets.js';
+import type { Result } from '@starling/telemetry/machine/files';
+import type { UnixListener } from '@starling/telemetry/machine/unix-sockets';
 import { type UnixClients, unixPort } from '../../records/service-reports.js';
 import { Lasting } from './lasting.js';
 import type { Connection } from './sockets.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
 import { type Connection, parseConnections, readConnections } from './sockets.js';
 import { WaitJudge } from './waits.js';
 

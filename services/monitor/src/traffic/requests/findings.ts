@@ -6,7 +6,7 @@ import { formatCount, formatRoundSpan, groupBy, inState, timeless } from '@starl
 import { type GraphPart, type Subject, type SubjectId, subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
 import { quietIf } from '../../core/quiet.js';
-import { derived } from '../../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 import { agreedEntrances } from '../../records/entrances/agreed.js';
 import { isFailing } from '../../records/entrances/record.js';
 import {

@@ -4,9 +4,9 @@
  */
 import { basename } from 'node:path/posix';
 import { withoutAddresses } from '../../platform/foreign-text.js';
-import { reasonOf } from '../../platform/machine/errors.js';
-import type { OpenFile } from '../../platform/machine/host.js';
-import type { Machine } from '../../platform/machine/machine.js';
+import { reasonOf } from '@starling/telemetry/machine/errors';
+import type { OpenFile } from '@starling/telemetry/machine/host';
+import type { Machine } from '@starling/telemetry/machine/machine';
 import type { Counter, CounterLabel, CountGap, CountSource, SourceReading } from './counts.js';
 import { splitIntoSteps } from './late-lines.js';
 import { LogCounter } from './log-counter.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
 import { ConfigurationFiles } from '../entrances/servers/configuration.js';
 import type { Counter } from './counts.js';
 import { LogCounter } from './log-counter.js';

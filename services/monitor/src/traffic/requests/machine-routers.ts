@@ -1,11 +1,11 @@
 /** Finds the routers among the services and the containers of a host, and where each router keeps its counts. */
-import { addressesOf, processesIn } from '../../platform/machine/container-names.js';
-import type { ListedContainer } from '../../platform/machine/engine-api.js';
-import { ifUnread, orUnknown } from '../../platform/machine/errors.js';
-import { type Machine, scanIntervalMs } from '../../platform/machine/machine.js';
-import { hasSeparateNetwork } from '../../platform/machine/network-namespaces.js';
-import { isContainerUnit, serviceNameOf } from '../../platform/machine/unit-names.js';
-import type { Workload } from '../../platform/machine/workloads.js';
+import { addressesOf, processesIn } from '@starling/telemetry/machine/container-names';
+import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
+import { ifUnread, orUnknown } from '@starling/telemetry/machine/errors';
+import { type Machine, scanIntervalMs } from '@starling/telemetry/machine/machine';
+import { hasSeparateNetwork } from '@starling/telemetry/machine/network-namespaces';
+import { isContainerUnit, serviceNameOf } from '@starling/telemetry/machine/unit-names';
+import type { Workload } from '@starling/telemetry/machine/workloads';
 import { ConfigurationFiles } from '../entrances/servers/configuration.js';
 import type { Router, RouterFinder, SearchGap } from './router.js';
 import { optionsOf, planOfCaddy, planOfHaproxy, planOfTraefik } from './router-metrics.js';

@@ -17,13 +17,13 @@
 import { factsOf } from '@starling/contract';
 import { readBoolean, readRatio, setting, type ValidSettingValues } from '@starling/runtime';
 import { hostScope } from '../../records/entrances/record.js';
-import { noteBlindSpot } from '../../core/blind-spots.js';
+import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import { subjectId } from '../../core/causes/subject.js';
 import type { Feature, FeatureContext, RunningFeature } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { currentViewOf, type FinderView } from '../../core/finder.js';
 import { checkSettings } from '../../core/policy/check-settings.js';
-import type { State } from '../../core/state.js';
+import type { State } from '@starling/telemetry/feature/state';
 import { logSettings } from '../../platform/foreign-text/settings.js';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
 import {
@@ -31,7 +31,7 @@ import {
   expectationSettings,
   publishesNames,
   watchedParts,
-} from '../../platform/machine/settings.js';
+} from '@starling/telemetry/machine/settings';
 import { probeSettings } from '../../platform/probes/settings.js';
 import {
   type PlacedCounter,
@@ -56,7 +56,7 @@ import { addRequestMetrics, RequestSeries } from './series.js';
 import type { SourcePlan } from './sources.js';
 import { describeSitesBesideClosed, UncountedSites } from './uncounted-sites.js';
 import { openUsualShares, type UsualOf } from './usual-shares.js';
-import { derived } from '../../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 
 const settings = {
   ...checkSettings,

@@ -1,10 +1,10 @@
 /** Finds the pods of the cluster's ingress controllers that run on this machine, and the port of their metrics. */
 import type { NodeId } from '@starling/gossip/format';
 import type { FeatureContext } from '../../core/feature.js';
-import { noteBlindSpot } from '../../core/blind-spots.js';
+import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import type { Cluster } from '../../platform/kubernetes/cluster.js';
-import { workloadOfPod } from '../../platform/kubernetes/pod-names.js';
-import { scanIntervalMs } from '../../platform/machine/machine.js';
+import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
+import { scanIntervalMs } from '@starling/telemetry/machine/machine';
 import { entrancesKind } from '../../records/entrances/record.js';
 import type { Router, RouterFinder, SearchGap } from './router.js';
 import type { SourcePlan } from './sources.js';

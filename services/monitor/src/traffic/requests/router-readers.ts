@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { gapReasonOf, groupBy } from '@starling/contract';
 import { withDeadline } from '@starling/runtime';
-import { noteBlindSpot, notePartialRead, noteRead } from '../../core/blind-spots.js';
+import { noteBlindSpot, notePartialRead, noteRead } from '@starling/telemetry/records/blind-spots';
 import type { FeatureContext } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { type CounterLabel, type CountGap, type CountSource, type SourceReading, stepMs } from './counts.js';

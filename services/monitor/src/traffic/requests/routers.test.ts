@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { ingressRouteOf } from '../../../../node/src/kubernetes/routes.js';
 import { finderViewOf } from '../../core/finder.js';
-import type { Machine } from '../../platform/machine/machine.js';
-import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
+import type { Machine } from '@starling/telemetry/machine/machine';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
 import { type Entrance, entrancesKind } from '../../records/entrances/record.js';
 import { httpRoute, ingress, metadataOf, service, sitesOf } from '../entrances/cluster.fixture.js';
 import { KnownSites } from './attribution.js';

@@ -1,5 +1,5 @@
 /** The file in which a node keeps what is usual for each counter of its routers, and its open alarms. */
-import { type StateDeclaration, stored } from '../../core/state.js';
+import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import type { Attribution } from './attribution.js';
 import type { JudgeMemory } from './counter-judge.js';
 import type { ServedSpan } from './served-span.js';

@@ -1,7 +1,7 @@
 /** Offers the requests of each site to Prometheus and to the recorder of series. */
 import { groupBy } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/runtime/http';
-import type { SeriesMetric, SeriesReading } from '../../core/series.js';
+import type { SeriesMetric, SeriesReading } from '@starling/telemetry/series/series';
 import { sumOf } from '../../records/request-counts.js';
 import { stepMs } from './counts.js';
 import type { OwnCounter } from './own-counters.js';

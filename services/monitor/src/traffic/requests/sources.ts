@@ -1,5 +1,5 @@
 /** Reads the counts of one router: from its page of metrics, from its access logs, or from the output of its container. */
-import type { Machine } from '../../platform/machine/machine.js';
+import type { Machine } from '@starling/telemetry/machine/machine';
 import { type Probes, refusedPage } from '../../platform/probes/probes.js';
 import type { CountGap, CountSource } from './counts.js';
 import { LogCounter } from './log-counter.js';

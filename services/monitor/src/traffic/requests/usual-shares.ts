@@ -5,7 +5,7 @@
 import type { FeatureContext } from '../../core/feature.js';
 import type { Needs } from '../../core/needs.js';
 import { openUsualValues, type UsualValue } from '../../core/replicated/usual-values.js';
-import { type StateDeclaration, stored } from '../../core/state.js';
+import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { type CountedRequests, requestCountsKind, type RiseShares } from '../../records/request-counts.js';
 
 export type UsualShares = UsualValue<CountedRequests['usual'] & Partial<RiseShares>>;

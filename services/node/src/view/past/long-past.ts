@@ -1,6 +1,6 @@
 /** Reads a node's values from before the last day, out of its published month and year of history (PROTOCOL 4.20). */
 import { dayMs } from '@starling/contract';
-import { type LongRecap, type LongSpan, longSpans } from '@starling/monitor/records/history/long-recap';
+import { type LongRecap, type LongSpan, longSpans } from '@starling/telemetry/history/format/long-recap';
 import type { TimeRange } from '../../network-reader.js';
 import type { PastValues } from './resample.js';
 

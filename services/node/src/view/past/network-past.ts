@@ -8,7 +8,7 @@ import {
   type TimelineEvent,
 } from '@starling/contract';
 import { eventsOfIncident, startTypeOf } from '@starling/monitor/core/incidents/events';
-import type { Incident } from '@starling/monitor/records/history/recap';
+import type { Incident } from '@starling/telemetry/history/format/recap';
 import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
 import { recordedIncidents } from '@starling/monitor/recorded-incidents';
 import { withdrawalsKind } from '@starling/monitor/core/rules/withdrawals';

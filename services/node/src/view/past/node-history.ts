@@ -1,11 +1,11 @@
 /** The past of one node: its values, its state at a moment, and its incidents. */
 import type { ConditionInfo, HistorySeries, NodeSummary } from '@starling/contract';
-import { conditionsKind } from '@starling/monitor/core/rules/record';
-import { continueRecap, incrementKind } from '@starling/monitor/past/history/increment';
-import { type Incident, type Recap, recapKind } from '@starling/monitor/records/history/recap';
-import { type Restart, restartsKind } from '@starling/monitor/records/restarts-record';
-import { longKinds, type LongRecap, type LongSpan } from '@starling/monitor/records/history/long-recap';
-import { recapDetailKind, withDetail } from '@starling/monitor/records/history/recap-detail';
+import { conditionsKind } from '@starling/telemetry/records/conditions';
+import { continueRecap, incrementKind } from '@starling/telemetry/history/increment';
+import { type Incident, type Recap, recapKind } from '@starling/telemetry/history/format/recap';
+import { type Restart, restartsKind } from '@starling/telemetry/records/restarts';
+import { longKinds, type LongRecap, type LongSpan } from '@starling/telemetry/history/format/long-recap';
+import { recapDetailKind, withDetail } from '@starling/telemetry/history/format/recap-detail';
 import type { Now, StoredBundle } from '@starling/gossip';
 import type { TimeRange } from '../../network-reader.js';
 import { decodeFrom } from '../feature-records.js';

@@ -1,6 +1,6 @@
 /** Reads a node's past values from its published 24-hour history (PROTOCOL 4.11) and from its recent live values. */
 import type { MetricInfo, Span } from '@starling/contract';
-import { type Recap, recapSteps } from '@starling/monitor/records/history/recap';
+import { type Recap, recapSteps } from '@starling/telemetry/history/format/recap';
 import { limits } from '@starling/gossip';
 import type { SampledValues } from './recent-samples.js';
 import { maxCalmGapMs, maxIdleGapMs, type PastValues } from './resample.js';

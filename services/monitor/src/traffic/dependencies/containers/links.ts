@@ -2,12 +2,12 @@
 import type { NodeId } from '@starling/gossip/format';
 import { type GraphSource, type Need, subjectId } from '../../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../../core/finder.js';
-import type { RecordKind } from '../../../records/record-kind.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { containerStatesKind } from '../../../records/container-states.js';
-import { codecOf, field } from '../../../records/fields.js';
-import { serviceNameOf } from '../../../platform/machine/unit-names.js';
+import { codecOf, field } from '@starling/telemetry/records/fields';
+import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import { portField } from '../../../records/served-ports.js';
-import { firstItems, isEmptyList } from '../../../records/shrinking.js';
+import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
 
 /** `interrupted`: one end does not run. `gone`: the server does not run, and no engine has told how it ended. */
 const linkStates = ['working', 'idle', 'failing', 'interrupted', 'gone'] as const;

@@ -12,7 +12,7 @@ import { namespaceEdgesFile } from '../stored.js';
 import type { Watcher } from '../watcher.js';
 import { containerLinkGraph, goneContainers } from './links.js';
 import type { ContainerSource } from './source.js';
-import { derived } from '../../../records/derived.js';
+import { derived } from '@starling/telemetry/records/derived';
 
 const saveIntervalMs = 60_000;
 

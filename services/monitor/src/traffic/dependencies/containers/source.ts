@@ -4,10 +4,10 @@
  */
 import type { NodeId } from '@starling/gossip/format';
 import type { ShortCall } from '../../../records/kubernetes/pod-edges.js';
-import { addressesOf } from '../../../platform/machine/container-names.js';
-import type { Machine } from '../../../platform/machine/machine.js';
-import type { Namespace } from '../../../platform/machine/network-namespaces.js';
-import { isContainerUnit } from '../../../platform/machine/unit-names.js';
+import { addressesOf } from '@starling/telemetry/machine/container-names';
+import type { Machine } from '@starling/telemetry/machine/machine';
+import type { Namespace } from '@starling/telemetry/machine/network-namespaces';
+import { isContainerUnit } from '@starling/telemetry/machine/unit-names';
 import { tagOf } from '../../../records/served-ports.js';
 import { unixPort } from '../../../records/service-reports.js';
 import type { ServerState } from '../edges.js';

@@ -1,7 +1,7 @@
 /** What the readers of web servers return, and how they read the files of a configuration. */
 import { posix } from 'node:path';
-import { orUnknown } from '../../../platform/machine/errors.js';
-import type { Files } from '../../../platform/machine/files.js';
+import { orUnknown } from '@starling/telemetry/machine/errors';
+import type { Files } from '@starling/telemetry/machine/files';
 import { requestPathOf, splitPattern } from '../names.js';
 import type { PathAccess } from './access.js';
 

@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import { groupBy } from '@starling/contract';
 import { canonicalIp } from '@starling/runtime';
-import { isLoopback } from '../../../platform/machine/connections.js';
+import { isLoopback } from '@starling/telemetry/machine/connections';
 import type { UnwatchedReason, UnwatchedSite } from '../../../records/entrances/record.js';
 import { type LocalDeclaration, type LocalSites, portDeclaration, type SiteSockets } from '../containers.js';
 import { entranceNameOf, isChallenge, literalPathOf, requestHostOf, shortestPaths } from '../names.js';

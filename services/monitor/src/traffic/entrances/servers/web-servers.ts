@@ -1,9 +1,9 @@
 /** Finds the configuration of each web server of the machine, and reads the configuration again when it has changed. */
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { ifUnread, orUnknown } from '../../../platform/machine/errors.js';
-import type { Files } from '../../../platform/machine/files.js';
-import { processesIn } from '../../../platform/machine/processes.js';
+import { ifUnread, orUnknown } from '@starling/telemetry/machine/errors';
+import type { Files } from '@starling/telemetry/machine/files';
+import { processesIn } from '@starling/telemetry/machine/processes';
 import { readApache } from './apache.js';
 import { readCaddy } from './caddy.js';
 import { ConfigurationFiles, type ServerConfiguration, type ServerSite } from './configuration.js';

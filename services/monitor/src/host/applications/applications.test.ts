@@ -1,0 +1,381 @@
+/** Scrapes a real HTTP server on loopback. Each path of the server stands for one container. */
+import { createServer, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { metricId } from '@starling/gossip';
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { ConditionMonitor } from '../../core/rules/condition-monitor.js';
+import { findUnusedPatterns } from '../../core/rules/selection.js';
+import { readPage } from '../../platform/probes/read-page.js';
+import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
+import { selectSeries } from '@starling/telemetry/measuring/selection';
+import { Applications } from './applications.js';
+import { openMetricsPage, openTelemetryPage, pythonPage } from './client-pages.fixture.js';
+import type { Page, Target } from './target.js';
+
+let pages: Record<string, string | ((response: ServerResponse) => void)>;
+let requested: string[];
+let time: VirtualTime;
+let applications: Applications;
+const server = createServer(({ url = '' }, response) => {
+  const page = pages[url.slice(1)];
+  requested.push(url);
+  if (typeof page === 'function') page(response);
+  else response.writeHead(page === undefined ? 404 : 200).end(page);
+});
+beforeAll(() => new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve)));
+afterAll(() => void server.close());
+beforeEach(() => {
+  pages = {};
+  requested = [];
+  time = new VirtualTime();
+  startNode();
+});
+
+function startNode(secret = 'web-1'): void {
+  const tools = { userAgent: 'test', isAllowedAddress: (address: string) => address === '127.0.0.1' };
+  // The request to a server that hangs ends sooner than in a node.
+  const timeoutOf = (path: string, timeoutMs: number): number => (path === '/hangs' ? 20 : timeoutMs);
+  applications = new Applications({
+    clock: time,
+    labelSecret: Buffer.from(secret),
+    readPage: (request) => readPage({ ...request, timeoutMs: timeoutOf(request.path, request.timeoutMs) }, tools),
+  });
+}
+
+function target(id: string, service = 'shop/web', more: Partial<Page> = {}): Target {
+  const { port } = server.address() as AddressInfo;
+  const page = { address: '127.0.0.1', port, path: `/${id}`, selection: [], isStillOwn: () => true, ...more };
+  return { id, name: id, service, isReady: true, page };
+}
+
+/** Scrapes, and lets the time pass until the next round. */
+async function rounds(targets: readonly Target[], count = 1): Promise<void> {
+  for (let round = 0; round < count; round++) {
+    await applications.scrape(targets);
+    time.monotonicMs += 15_000;
+  }
+}
+
+const values = () => Object.fromEntries(applications.series().map(({ metric, value }) => [metricId(metric), value]));
+const gaps = () =>
+  [...applications.obstacles].map(([service, { text }]) => `${service}: ${text.replace(/^port \d+: /, '')}`);
+const lines = (count: number, line: (index: number) => string) =>
+  Array.from({ length: count }, (_, i) => `${line(i)}\n`).join('');
+
+it('replicas combine into gauges, counters, and the sum and count of a histogram', async () => {
+  const page = (n: number, doneAt: number): string =>
+    `queue_length{queue="bücher"} ${n}\nhit_ratio ${n / 10}\ndone_timestamp_seconds ${doneAt}\norders_total ${100 * n}\n# TYPE wait_seconds histogram\nwait_seconds_bucket{le="+Inf"} ${n}\nwait_seconds_sum ${n / 2}\nwait_seconds_count ${n}\n`;
+  pages = { a: page(1, 0), b: page(2, 0) };
+  await rounds([target('a'), target('b')]);
+  pages = { a: page(4, 0), b: page(6, 1.8e9) };
+  await rounds([target('a'), target('b')]);
+  expect(values()).toEqual({
+    'queue_length{queue="bücher",service="shop/web"}': 10,
+    'hit_ratio{service="shop/web"}': 0.5,
+    'done_timestamp_seconds{service="shop/web"}': 1.8e9,
+    'orders_total{service="shop/web"}': 700,
+    'wait_seconds_sum{service="shop/web"}': 3.5,
+    'wait_seconds_count{service="shop/web"}': 7,
+  });
+  expect(new Set(applications.series().map(({ source }) => source))).toEqual(new Set(['app shop/web']));
+  expect(gaps()).toEqual([]);
+  const { descriptor } = selectSeries({ name: 'n', version: '1', labels: {} }, [], applications.readings(), []);
+  expect(descriptor.slowMetrics).toEqual([]);
+});
+
+it('a counter rises evenly, and neither a restart nor a new replica makes it jump', async () => {
+  const total = () => values()['orders_total{service="shop/web"}'];
+  pages = { a: 'orders_total 1000\n' };
+  await rounds([target('a')]);
+  pages = { a: 'orders_total 1030\nerrors_total 1\n' };
+  await applications.scrape([target('a')]);
+  time.monotonicMs += 5_000;
+  expect(total()).toBe(10);
+  time.monotonicMs += 10_000;
+  pages = { a: 'orders_total 4\n', b: 'orders_total 9000\n' };
+  await rounds([target('a'), target('b')]);
+  expect(total()).toBe(34);
+  // The first error counts, and its counter stays although the restarted program has not created it yet.
+  await rounds([target('a')], 25);
+  expect(values()['errors_total{service="shop/web"}']).toBe(1);
+});
+
+it('a rule sees a first failure whole, and not a fraction of that failure', async () => {
+  pages = { a: 'errors_total 0\n' };
+  await rounds([target('a')], 2);
+  pages = { a: 'errors_total 1\n' };
+  await applications.scrape([target('a')]);
+  time.monotonicMs += 3_000;
+  expect(applications.readings()).toMatchObject([{ value: 1 }]);
+});
+
+it('a first upload counts with its bytes, and a counter that appears with a large total is marked', async () => {
+  const upload = '# TYPE upload summary\nupload_sum 5000000\nupload_count 1\n';
+  const readAfter = async (page: string) => {
+    pages = { a: page };
+    await rounds([target('a')]);
+    return applications.series().some(({ isInterrupted }) => isInterrupted);
+  };
+  expect([await readAfter('jobs 1\n'), await readAfter(upload)]).toEqual([false, false]);
+  expect(values()['upload_sum{service="shop/web"}']).toBe(5e6);
+  expect(await readAfter(`${upload}errors_total 1500\n`)).toBe(true);
+});
+
+it('a stored rule on the capacity of a pool still sees the sum of the replicas', async () => {
+  pages = { a: 'pool_connections_max 10\n', b: 'pool_connections_max 10\n' };
+  await rounds([target('a'), target('b')]);
+  expect(applications.readings()).toMatchObject([{ value: 20 }]);
+});
+
+it('a replica whose page returns after ten minutes causes no spike', async () => {
+  const targets = [target('a'), target('b')];
+  pages = { a: 'orders_total 0\n', b: 'orders_total 0\n' };
+  await rounds(targets);
+  delete pages['b'];
+  await rounds(targets, 39);
+  pages['b'] = 'orders_total 400\n';
+  await rounds(targets);
+  expect(Object.values(values())).toEqual([10]);
+});
+
+it('a starting replica does not double a gauge, and a failing replica does not halve it', async () => {
+  pages = { a: 'queue_length 50\n', b: 'queue_length 50\n' };
+  await rounds([target('a'), { ...target('b'), isReady: false }]);
+  expect(Object.values(values())).toEqual([50]);
+  pages = { a: 'queue_length 50\n' };
+  await rounds([target('a'), target('b')]);
+  expect([values(), gaps()]).toStrictEqual([{ 'queue_length{service="shop/web"}': undefined }, []]);
+  await rounds([target('a'), target('b')], 8);
+  expect([Object.values(values()), gaps()]).toEqual([[50], ['shop/web: HTTP status 404']]);
+  expect(applications.series()).toMatchObject([{ isCut: true }]);
+});
+
+it('only the selected metrics are kept, and a name that the page lacks is listed', async () => {
+  pages = { a: 'queue_length 1\norders_total 1\nother 1\n' };
+  await rounds([target('a', 'web', { selection: ['queue_length', 'orders_*', 'queue_lenght'] })]);
+  expect(Object.keys(values())).toEqual(['queue_length{service="web"}', 'orders_total{service="web"}']);
+  expect(gaps()).toEqual(['web: its page lacks queue_lenght']);
+});
+
+it('an application cannot pose as the machine or as another service, and publishes no address', async () => {
+  pages = { a: '{"system.cpu.utilization"} 1\nstarling_job_exit_code 1\nup{service="bank",peer="10.1.2.3:80"} 1\n' };
+  await rounds([target('a')]);
+  expect(Object.keys(values()).join()).toMatch(
+    /^up\{exported_service="bank",peer="ADDRESS:80 \(\w{8}\)",service="shop\/web"\}$/,
+  );
+  expect(gaps()).toEqual(['shop/web: line 1: the name is reserved for metrics of the machine']);
+});
+
+it('a page is discarded if its address has changed hands during the request', async () => {
+  let isOwn = true;
+  pages = { a: (response) => ((isOwn = false), response.end('secret 1\n')) };
+  await rounds([target('a', 'web', { isStillOwn: () => isOwn })]);
+  expect([requested, values()]).toEqual([['/a'], {}]);
+});
+
+it('a redirect, a web page and a server that hangs become gaps after two minutes, and cost the others nothing', async () => {
+  pages = {
+    moved: (response) => void response.writeHead(302, { location: '/good' }).end(),
+    html: '<html>password</html>\n',
+    hangs: (response) => void response.write('queue_length 1\n'),
+    good: 'queue_length 1\n',
+  };
+  const targets = [
+    ...Object.keys(pages).map((id) => target(id, id)),
+    { ...target('starts', 'starts'), isReady: false },
+  ];
+  await rounds(targets, 8);
+  expect(gaps()).toEqual([]);
+  await rounds(targets);
+  expect(gaps()).toEqual([
+    'moved: HTTP status 302',
+    'html: the page is not in the Prometheus format',
+    'hangs: no answer within 0.02 s',
+  ]);
+  expect(values()).toEqual({ 'queue_length{service="good"}': 1 });
+  expect(requested.filter((url) => url === '/good')).toHaveLength(9);
+});
+
+it('a large page and a metric with many labels take only their share', async () => {
+  pages = {
+    large: `queue_length 1\n${`# ${'x'.repeat(1_000)}\n`.repeat(5_000)}late 1\n`,
+    many: `${lines(900, (i) => `visits{user="${i}"} 1`)}queue_length 2\n`,
+  };
+  await rounds([target('large', 'large'), target('many', 'many')]);
+  expect(gaps()).toEqual([
+    'large: only the first 4 MiB are read',
+    'many: only 500 of its series are kept, which cuts visits',
+  ]);
+  expect(values()).toMatchObject({ 'queue_length{service="large"}': 1, 'queue_length{service="many"}': 2 });
+  expect(applications.series()).toHaveLength(501);
+  const waiting = (id: string, service: string): Target => ({ id, name: id, service, isReady: false, page: null });
+  const crowd = Array.from({ length: 200 }, (_, i) => waiting(`${i}`, i < 18 ? `app-${i}` : 'crowd'));
+  await rounds([...crowd, target('many', 'many')]);
+  expect(gaps()).toEqual([
+    'many: only 250 of its series are kept, which cuts visits',
+    'crowd: a node reads 128 containers or pods',
+  ]);
+});
+
+it('an alert outlasts a deployment, reports a lasting failure, and ends when the application has left', async () => {
+  const rule = { metric: 'queue_length', above: 100, expectsValues: true, text: 'long' };
+  let monitor = new ConditionMonitor({ long: rule });
+  const conditionsAfter = async (targets: readonly Target[], count: number): Promise<string[]> => {
+    for (let round = 0; round < count; round++) {
+      await rounds(targets);
+      monitor.update(applications.readings(), true, time.now());
+    }
+    return monitor
+      .save()
+      .current.map(({ id }) => id)
+      .sort();
+  };
+  pages = { a: 'queue_length 218\n', c: 'queue_length 218\n' };
+  expect(await conditionsAfter([target('a')], 3)).toEqual(['long:shop/web']);
+  expect(await conditionsAfter([], 8)).toEqual(['long:shop/web']);
+  expect(await conditionsAfter([target('b')], 18)).toEqual(['long:shop/web']);
+  expect(await conditionsAfter([target('b')], 6)).toEqual(['long:shop/web', 'no-data:long']);
+  expect(await conditionsAfter([target('c')], 1)).toEqual(['long:shop/web']);
+  const saved = monitor.save();
+  expect(await conditionsAfter([], 24)).toEqual([]);
+  // After a reboot, the application may start minutes after the node.
+  monitor = new ConditionMonitor({ long: rule }, { saved });
+  expect(await conditionsAfter([], 12)).toEqual(['long:shop/web']);
+  expect(await conditionsAfter([], 12)).toEqual([]);
+});
+
+it('a counter that is absent for a moment is unknown meanwhile, and then continues where it was', async () => {
+  const totals: (number | undefined)[] = [];
+  for (const total of [5e6, 5e6 + 150, null, 5e6 + 450]) {
+    pages = { a: total === null ? 'database_up 0\n' : `commits_total ${total}\n` };
+    await rounds([target('a')]);
+    totals.push(values()['commits_total{service="shop/web"}']);
+  }
+  expect(totals).toEqual([undefined, 150, undefined, 450]);
+});
+
+it('a counter for which several workers answer in turn is unknown, and a gap', async () => {
+  for (let round = 0; round < 10; round++) {
+    pages = { a: `views_total ${2e5 + 40 * round + 900 * (round % 2)}\n` };
+    await rounds([target('a')]);
+  }
+  expect([Object.values(values()), gaps()]).toEqual([
+    [undefined],
+    [expect.stringContaining('views_total keeps falling')],
+  ]);
+});
+
+it('the table of metrics decides how replicas combine, and a gauge of unknown meaning is stored for each replica', async () => {
+  const page = (n: number): string =>
+    `latency_milliseconds ${200 * n}\nrequests_seconds_max ${n}\nlast_success_timestamp ${1.8e9 + n}\nwear ${n}\n`;
+  pages = { a: page(1), b: page(2) };
+  await rounds([target('a'), target('b')]);
+  expect(values()).toEqual({
+    'latency_milliseconds{service="shop/web"}': 300,
+    'requests_seconds_max{service="shop/web"}': 2,
+    'last_success_timestamp{service="shop/web"}': 1.8e9 + 2,
+    'wear{service="shop/web"}': 1,
+    'wear{service="shop/web",starling.replica_number="2"}': 2,
+  });
+  expect(applications.readings().at(-1)).toMatchObject({ metric: { name: 'wear' }, value: 3 });
+});
+
+it('labels that are masked keep their series apart', async () => {
+  pages = { a: lines(3, (i) => `loss_ratio{target="192.0.2.${i}"} ${Number(i === 1)}`) };
+  await rounds([target('a')], 2);
+  const before = values();
+  expect(Object.values(before)).toEqual([0, 1, 0]);
+
+  pages = { a: lines(3, (i) => `loss_ratio{target="192.0.2.${(i + 1) % 3}"} ${Number(i === 0)}`) };
+  startNode();
+  await rounds([target('a')]);
+  expect(values()).toEqual(before);
+
+  startNode('web-2');
+  await rounds([target('a')]);
+  expect(Object.keys({ ...before, ...values() })).toHaveLength(6);
+});
+
+it.each([{ where: { token: ['BTC'] } }, { except: { token: ['ETH'] } }])(
+  'a rule with %j selects a masked label, and keeps its alert across the upgrade and a restart',
+  async (filter) => {
+    const rules = { high: { metric: 'price', above: 5, text: '{metric} is high', ...filter } };
+    pages = { a: 'price{token="ETH"} 7\nprice{token="BTC"} 9\n' };
+    await rounds([target('a')]);
+    const readings = applications.readings();
+    const fresh = new ConditionMonitor(rules);
+    expect(fresh.update(readings, true, time.now())?.begun).toMatchObject([{ value: 9 }]);
+    expect(JSON.stringify([fresh.save().current, readings])).not.toContain('BTC');
+
+    const released = new ConditionMonitor(rules);
+    const unmasked = { ...readings[1]!.metric, attributes: { token: 'BTC', service: 'shop/web' } };
+    released.update([{ ...readings[1]!, metric: unmasked }], true, time.now());
+    for (const earlier of [fresh, released]) {
+      const restarted = new ConditionMonitor(rules, { saved: JSON.parse(JSON.stringify(earlier.save())) });
+      expect(restarted.update([], true, time.now())?.ended).toEqual([]);
+      expect(restarted.update(readings, true, time.now())?.begun ?? []).toEqual([]);
+      expect(restarted.rules[0]?.series).toMatchObject([{ hasValue: true }]);
+    }
+  },
+);
+
+it('a wildcard cannot read a masked text, and a mistyped pattern matches no stored series', async () => {
+  pages = { a: 'up{url="pg://shop:hunter2@db"} 1\n' };
+  await rounds([target('a')]);
+  const metrics = applications.readings().map(({ metric }) => metric);
+  const url = ['pg://shop:hunter2@db', 'pg://*@db', 'pg://shop:h*', 'pq://*'];
+  for (const series of [metrics, JSON.parse(JSON.stringify(metrics))])
+    expect(findUnusedPatterns({ url }, series)).toEqual(['url=pg://shop:h*', 'url=pq://*']);
+});
+
+it('a wildcard still selects a masked name that looks like a mail address', async () => {
+  pages = { a: 'up{broker="rabbit@mq1.example.com"} 1\n' };
+  await rounds([target('a')]);
+  const metrics = applications.readings().map(({ metric }) => metric);
+  expect(JSON.stringify(metrics)).not.toContain('mq1');
+  expect(findUnusedPatterns({ broker: ['rabbit@*', 'hare@*'] }, metrics)).toEqual(['broker=hare@*']);
+});
+
+it('an untyped series that keeps rising also gets a rate', async () => {
+  for (let round = 0; round < 7; round++) {
+    pages = { a: `# TYPE queries untyped\nqueries ${1e9 + 750 * round}\n# TYPE busy untyped\nbusy ${round % 3}\n` };
+    await rounds([target('a')]);
+  }
+  expect(Object.entries(values()).filter(([id]) => id.includes(':rate'))).toEqual([
+    ['queries:rate{service="shop/web"}', 1_500],
+  ]);
+});
+
+it('a redirect to the path with a final slash gets that remedy', async () => {
+  pages = { a: (response) => void response.writeHead(307, { location: '/a/' }).end() };
+  await rounds([target('a')], 9);
+  expect(gaps()).toEqual([expect.stringContaining('try the path with a final slash')]);
+});
+
+it('the pages of real client libraries are kept whole, without their times of creation', async () => {
+  pages = { python: pythonPage, open: openMetricsPage, otel: openTelemetryPage };
+  await rounds([target('python', 'python'), target('open', 'open', { selection: ['orders'] }), target('otel', 'otel')]);
+  const names = applications
+    .series()
+    .map(({ metric: { name, attributes } }) =>
+      [name, attributes['service'], attributes['error_type']].join(' ').trim(),
+    );
+  expect(names.sort()).toEqual([
+    'http_server_request_duration_count otel',
+    'http_server_request_duration_count otel 500',
+    'http_server_request_duration_sum otel',
+    'http_server_request_duration_sum otel 500',
+    'orders_total open',
+    'orders_total python',
+    'wait_seconds_count python',
+    'wait_seconds_sum python',
+  ]);
+  expect([
+    gaps(),
+    new Set(
+      Object.keys(values())
+        .join()
+        .match(/otel_scope\w+/g),
+    ),
+  ]).toEqual([[], new Set(['otel_scope_name'])]);
+});

@@ -1,0 +1,208 @@
+/** Scrapes the replicas of each application, shares the room between the applications, and says what is missing. */
+import { groupBy, inTurns } from '@starling/contract';
+import type { Now } from '@starling/gossip';
+import { applicationSource } from '@starling/telemetry/measuring/application-source';
+import type { ReplicaValue, SeriesReading } from '@starling/telemetry/series/series';
+import type { Probes } from '../../platform/probes/probes.js';
+import type { RankedReading } from '@starling/telemetry/measuring/reading';
+import { type CombinedSeries, combineSamples, heldMs, type ReplicaSample } from './combined-series.js';
+import { Replica, type Scrape } from './replica.js';
+import { scrapeIntervalMs } from './rising-total.js';
+import { SeriesNames } from './series-names.js';
+import type { Obstacle, Target } from './target.js';
+
+export const applicationLimits = { replicas: 128, seriesOfOne: 500, seriesOfAll: 5_000 } as const;
+/** A container without a health check counts as ready at once, so its program gets this time to start. */
+const startupMs = 2 * 60_000;
+
+interface Tools {
+  readonly readPage: NonNullable<Probes['readPage']>;
+  readonly clock: { now(): Now };
+  /** The key for the tags of masked labels. */
+  readonly labelSecret: Uint8Array;
+}
+
+export class Applications {
+  readonly #tools: Tools;
+  readonly #byService = new Map<string, Application>();
+
+  constructor(tools: Tools) {
+    this.#tools = tools;
+  }
+
+  /** The obstacle of each application that has one, by service. */
+  get obstacles(): ReadonlyMap<string, Obstacle> {
+    return new Map([...this.#byService].flatMap(([service, { obstacle }]) => (obstacle ? [[service, obstacle]] : [])));
+  }
+
+  /** Runs one round. Each application gets its values as soon as its own replicas have answered. */
+  async scrape(targets: readonly Target[]): Promise<void> {
+    const nowMs = this.#tools.clock.now().monotonicMs;
+    const { replicas, seriesOfOne, seriesOfAll } = applicationLimits;
+    const tooMany: Obstacle = { reason: 'limit', text: `a node reads ${replicas} containers or pods` };
+    const admitted = inTurns(targets, ({ service }) => service).map((target, index) =>
+      index < replicas ? target : { ...target, page: tooMany },
+    );
+    const byService = groupBy(admitted, ({ service }) => service);
+    for (const service of byService.keys()) {
+      const application = this.#byService.get(service) ?? new Application(service, this.#tools.labelSecret);
+      application.seenAtMs = nowMs;
+      this.#byService.set(service, application);
+    }
+    for (const [service, { seenAtMs }] of this.#byService)
+      if (nowMs - seenAtMs > heldMs) this.#byService.delete(service);
+    const room = Math.min(seriesOfOne, Math.floor(seriesOfAll / Math.max(1, byService.size)));
+    await Promise.all(
+      [...this.#byService].map(([service, one]) => one.scrape(byService.get(service) ?? [], room, this.#tools)),
+    );
+  }
+
+  /** Returns the series for the recorder. */
+  series(): SeriesReading[] {
+    const nowMs = this.#tools.clock.now().monotonicMs;
+    return [...this.#byService.values()].flatMap(({ series, source, state, cutMetrics, interruptedUntilMs }) =>
+      series.flatMap((one) => {
+        // An application that has left has no gauges, and its counters are at rest.
+        if (state === 'left' && one.metric.type === 'gauge') return [];
+        const isCut = cutMetrics.has(one.metric.name);
+        const isInterrupted = nowMs < interruptedUntilMs;
+        const isKnown = state === 'known' || state === 'left';
+        return one
+          .readRecorded(nowMs)
+          .map(({ metric, value }) => ({ metric, value: isKnown ? value : undefined, source, isCut, isInterrupted }));
+      }),
+    );
+  }
+
+  /** Returns the series for the rules. An unknown value with a reason keeps a condition, and raises no `no-data`. */
+  readings(): RankedReading[] {
+    const nowMs = this.#tools.clock.now().monotonicMs;
+    return [...this.#byService.values()].flatMap(({ series, source, state }) => {
+      const sources = [source];
+      return series.map((one): RankedReading => {
+        const value = state === 'known' ? one.read('rules', nowMs) : undefined;
+        const reason =
+          value === undefined && state !== 'lost' ? 'the application gives no value at present' : undefined;
+        const replicas = (): readonly ReplicaValue[] =>
+          one.readReplicas(nowMs).map((replica) => (state === 'known' ? replica : { ...replica, value: undefined }));
+        return { metric: one.metric, value, reason, sources, replicas, rank: 'application' };
+      });
+    });
+  }
+}
+
+/**
+ * `left`: no replica is on this machine. `lost`: a ready replica has failed for longer than any deployment, and no other
+ * replica gives values. `unknown`: the last round lacked values for another reason.
+ */
+type ApplicationState = 'known' | 'unknown' | 'left' | 'lost';
+
+interface Result extends Scrape {
+  readonly target: Target;
+  readonly replica: Replica;
+}
+
+class Application {
+  readonly source: string;
+  series: readonly CombinedSeries[] = [];
+  /** The names of the metrics of which some series are left out. */
+  cutMetrics: ReadonlySet<string> = new Set();
+  obstacle: Obstacle | null = null;
+  state: ApplicationState = 'unknown';
+  seenAtMs = 0;
+  /** The monotonic time until which the rates are too low, because a replica has started or ended. */
+  interruptedUntilMs = Number.NEGATIVE_INFINITY;
+  /** The ids of the replicas whose counters the last round has followed; null before the first page. */
+  #followedIds: string | null = null;
+  readonly #names: SeriesNames;
+  /** The replicas by their ids, oldest first. */
+  readonly #replicas = new Map<string, Replica>();
+
+  constructor(service: string, labelSecret: Uint8Array) {
+    this.#names = new SeriesNames(service, labelSecret);
+    this.source = applicationSource(service);
+  }
+
+  async scrape(targets: readonly Target[], room: number, { readPage, clock }: Tools): Promise<void> {
+    const roundMs = clock.now().monotonicMs;
+    const results = await Promise.all(
+      this.#pair(targets).map(async ([target, replica]): Promise<Result> => {
+        const { page } = target;
+        const isReadable = page !== null && !('reason' in page);
+        const scrape = isReadable ? await replica.scrape(page, readPage, roundMs) : { samples: null, obstacle: page };
+        return { ...scrape, target, replica };
+      }),
+    );
+    const nowMs = clock.now().monotonicMs;
+    for (const { replica, samples, obstacle, target } of results) {
+      const isFailing = samples === null && obstacle !== null && target.isReady;
+      replica.failingSinceMs = isFailing ? (replica.failingSinceMs ?? nowMs) : null;
+      replica.hasMissedRound = samples === null;
+    }
+    this.state = stateOf(results, nowMs);
+    this.#noteInterruption(results, nowMs);
+    const obstacles = results.flatMap(({ obstacle, replica }) =>
+      obstacle?.reason === 'app-metrics-unreadable' && failedMs(replica, nowMs) < startupMs ? [] : (obstacle ?? []),
+    );
+    if (results.some(({ samples }) => samples !== null)) obstacles.push(...this.#combine(results, room, nowMs));
+    // A name that is still absent is harmless, and must not hide another obstacle.
+    this.obstacle = obstacles.find(({ reason }) => reason !== 'app-metrics-absent') ?? obstacles[0] ?? null;
+  }
+
+  /** The events before the first page of a process, and after its last page, are not counted. */
+  #noteInterruption(results: readonly Result[], nowMs: number): void {
+    const followed = results.filter(({ replica, target }) => replica.hasAnswered && target.page !== null);
+    if (this.#followedIds === null && followed.length === 0) return;
+    const ids = followed.map(({ target }) => target.id).join();
+    const hasChanged = ids !== (this.#followedIds ?? ids) || results.some(({ lacksEvents }) => lacksEvents === true);
+    // The total rises during the next interval, and the recorder reads that total up to one interval later.
+    if (hasChanged) this.interruptedUntilMs = nowMs + 2 * scrapeIntervalMs;
+    this.#followedIds = ids;
+  }
+
+  #pair(targets: readonly Target[]): [Target, Replica][] {
+    const byId = new Map(targets.map((target) => [target.id, target]));
+    for (const id of this.#replicas.keys()) if (!byId.has(id)) this.#replicas.delete(id);
+    for (const id of byId.keys()) if (!this.#replicas.has(id)) this.#replicas.set(id, new Replica(this.#names));
+    return Array.from(this.#replicas, ([id, replica]) => [byId.get(id) as Target, replica]);
+  }
+
+  #combine(results: readonly Result[], room: number, nowMs: number): Obstacle[] {
+    // During a rollout, the new pod starts beside the old pod. Both may report the length of the same queue.
+    const hasReady = results.some(({ samples, target }) => samples !== null && target.isReady);
+    const counted = results.flatMap(({ samples, target }): ReplicaSample[] =>
+      (samples ?? [])
+        .filter(({ metric }) => target.isReady || !hasReady || metric.type === 'counter')
+        .map((sample) => ({ ...sample, replica: target.name })),
+    );
+    const replicas = new Set(results.map(({ target }) => target.name));
+    const round = { samples: counted, replicas, isWhole: this.state === 'known', atMs: nowMs };
+    const { series, cutMetrics } = combineSamples(this.series, round, room);
+    this.series = series;
+    // After two minutes, the sums continue without a replica that cannot be read.
+    const lacksReplica = round.isWhole && results.some(({ replica }) => failedMs(replica, nowMs) >= startupMs);
+    const cutByPages = lacksReplica
+      ? series.map(({ metric }) => metric.name)
+      : results.flatMap((result) => result.cutMetrics ?? []);
+    this.cutMetrics = new Set([...cutMetrics, ...cutByPages]);
+    const [name] = cutMetrics;
+    if (name === undefined) return [];
+    const others = cutMetrics.length > 1 ? ` and ${cutMetrics.length - 1} more` : '';
+    return [{ reason: 'app-metrics-limit', text: `only ${room} of its series are kept, which cuts ${name}${others}` }];
+  }
+}
+
+/** Returns -1 for a replica that is not failing. */
+function failedMs({ failingSinceMs }: Replica, nowMs: number): number {
+  return failingSinceMs === null ? -1 : nowMs - failingSinceMs;
+}
+
+function stateOf(results: readonly Result[], nowMs: number): ApplicationState {
+  if (results.every(({ target }) => target.page === null)) return 'left';
+  if (results.every(({ samples }) => samples === null))
+    return results.some(({ replica }) => failedMs(replica, nowMs) >= heldMs) ? 'lost' : 'unknown';
+  // A sum without a replica that has only just failed would be too low, and could resolve an alert.
+  const hasJustFailed = ({ replica }: Result): boolean =>
+    replica.hasAnswered && replica.failingSinceMs !== null && failedMs(replica, nowMs) < startupMs;
+  return results.some(hasJustFailed) ? 'unknown' : 'known';
+}

@@ -1,0 +1,111 @@
+/**
+ * Lets an application publish its own numbers with one label on its container, or one annotation on its pod
+ * (docs/detect/custom-metrics.md):
+ *
+ *     starling.metrics: "9100 queue_length"
+ *
+ * Each node finds the labelled containers (container-targets.ts) and pods (pod-targets.ts) of its own machine, and requests
+ * their pages at their own addresses (replica.ts). The replicas of a service combine into series with the label `service`
+ * (combined-series.ts), so a chart continues across a rollout. The recorder stores these series, and the rules evaluate
+ * them. A series enters the gossip only while it has a condition, or if the policy lists its metric under `history`.
+ */
+import { signingInput } from '@starling/gossip/format';
+import { readOneOf, setting, type ValidSettingValues } from '@starling/runtime';
+import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
+import type { Feature, FeatureContext } from '../../core/feature.js';
+import type { Needs } from '../../core/needs.js';
+import type { OwnPodWatch } from '../../platform/kubernetes/cluster.js';
+import { namespaceFilter } from '../../platform/kubernetes/selection.js';
+import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
+import { scanIntervalMs } from '@starling/telemetry/machine/machine';
+import { consumerSettings, publishesNames } from '@starling/telemetry/machine/settings';
+import { probeSettings } from '../../platform/probes/settings.js';
+import { Applications } from './applications.js';
+import { findContainerTargets } from './container-targets.js';
+import { findPodTargets } from './pod-targets.js';
+import { scrapeIntervalMs } from './rising-total.js';
+import type { Obstacle, Target } from './target.js';
+
+const settings = {
+  ...consumerSettings,
+  ...daemonSetSettings,
+  ...probeSettings,
+  ...workloadSettings,
+  appMetrics: setting(
+    'APP_METRICS',
+    'labelled',
+    readOneOf('labelled', 'prometheus', 'off'),
+    'Which containers and pods of this machine the node asks for their metrics, which every member can then chart. `labelled`: those with `starling.metrics`. `prometheus`: also those with `prometheus.io/scrape: "true"`.',
+  ),
+} as const;
+
+type OwnNeeds = Needs<'probes'>;
+type Context = FeatureContext<ValidSettingValues<typeof settings>> & OwnNeeds;
+
+/** A node lists twelve blind spots, and the applications must leave room for the other features. */
+const maxListedGaps = 4;
+
+export const appMetricsFeature: Feature<typeof settings, OwnNeeds> = {
+  settings,
+  start: (context) => {
+    const { machine, scheduler, probes, clock } = context;
+    const { appMetrics, consumers } = context.settings;
+    const readPage = probes.readPage?.bind(probes);
+    if (appMetrics === 'off')
+      noteBlindSpot(context, 'metrics of applications', 'STARLING_APP_METRICS=off', 'switched-off');
+    if (appMetrics === 'off' || readPage === undefined) return {};
+    const watch = watchOwnPods(context);
+    const hasContainers = machine.engine.isConfigured && publishesNames(consumers, machine);
+    if (watch === undefined && !hasContainers) return {};
+    // An Ed25519 signature is the same after each restart, and this signature never leaves the node.
+    const labelSecret = context.self.sign(signingInput('starling/label/1', new Uint8Array()));
+    const applications = new Applications({ readPage, clock, labelSecret });
+    let listed: readonly string[] = [];
+    scheduler.every(scrapeIntervalMs, async () => {
+      await applications.scrape(await findTargets(context, hasContainers, watch));
+      listed = noteGaps(context, applications.obstacles, listed);
+    });
+    return {
+      series: () => applications.series(),
+      readings: () => applications.readings(),
+      stop: () => watch?.stop(),
+    };
+  },
+};
+
+/** The chart grants the right to read pods together with the watch of workloads. */
+function watchOwnPods({ machine, settings: { daemonSet, workloads, consumers } }: Context): OwnPodWatch | undefined {
+  if (daemonSet === null || workloads === 'off' || consumers === 'false') return undefined;
+  return machine.cluster(daemonSet)?.watchOwnPods?.();
+}
+
+async function findTargets(context: Context, hasContainers: boolean, watch?: OwnPodWatch): Promise<Target[]> {
+  const { machine } = context;
+  const { appMetrics, workloadNamespaces, probes } = context.settings;
+  const followsPrometheus = appMetrics === 'prometheus';
+  const targets = hasContainers ? await findContainerTargets(machine, followsPrometheus) : [];
+  if (watch !== undefined) {
+    const runsHere = (uid: string): boolean =>
+      (machine.inventory(scanIntervalMs).workloads() ?? []).some(({ podUid }) => podUid === uid);
+    const isWatchedNamespace = namespaceFilter(workloadNamespaces);
+    targets.push(...findPodTargets({ watch, isWatchedNamespace, runsHere }, followsPrometheus));
+    noteBlindSpot(context, 'metrics of pods', watch.isForbidden() ? 'no right to list pods' : null, 'no-right');
+  }
+  const switchedOff: Obstacle = { reason: 'switched-off', text: 'STARLING_PROBES=false' };
+  return probes ? targets : targets.map((target) => ({ ...target, page: switchedOff }));
+}
+
+/** Lists the obstacles in `starling doctor`, and returns the subjects that are listed now. */
+function noteGaps(context: Context, obstacles: ReadonlyMap<string, Obstacle>, listed: readonly string[]): string[] {
+  const isHarmless = ({ reason }: Obstacle): number => Number(reason === 'app-metrics-absent');
+  const all = [...obstacles].sort(([, a], [, b]) => isHarmless(a) - isHarmless(b));
+  const gaps = new Map(all.slice(0, maxListedGaps).map(([service, obstacle]) => [`metrics of ${service}`, obstacle]));
+  const [next] = all.slice(maxListedGaps);
+  if (next !== undefined) {
+    const text = `${all.length - maxListedGaps} more, such as ${next[0]}`;
+    gaps.set('metrics of further applications', { reason: next[1].reason, text });
+  }
+  for (const subject of listed) if (!gaps.has(subject)) noteBlindSpot(context, subject, null);
+  for (const [subject, { text, reason }] of gaps) noteBlindSpot(context, subject, text, reason);
+  return [...gaps.keys()];
+}

@@ -1,0 +1,146 @@
+/** Reads the page of one container or pod, and turns its lines into samples. */
+import { metricId, type MetricDefinition } from '@starling/gossip';
+import { withoutAddresses } from '@starling/telemetry/machine/masked-addresses';
+import type { Probes } from '../../platform/probes/probes.js';
+import type { PrometheusSeries } from '@starling/telemetry/measuring/prometheus-text';
+import { UntypedCounters } from '@starling/telemetry/measuring/untyped-counters';
+import { type TextLimits, TextReader } from '@starling/telemetry/measuring/user-sources';
+import type { Sample } from './combined-series.js';
+import { matchesName } from './declaration.js';
+import { type PageTotal, ReplicaCounters } from './replica-counters.js';
+import type { SeriesNames } from './series-names.js';
+import { type Obstacle, type Page, unreadable } from './target.js';
+
+/** `samples` is null if the page could not be read. An obstacle beside samples says why some series are left out. */
+export interface Scrape {
+  readonly samples: readonly Sample[] | null;
+  readonly obstacle: Obstacle | null;
+  /** The names of the metrics of which some series are left out. */
+  readonly cutMetrics?: readonly string[];
+  /** True if the counters of the page do not continue the counters of the previous page. */
+  readonly lacksEvents?: boolean;
+}
+
+interface PageValues {
+  readonly gauges: Sample[];
+  readonly totals: Map<string, PageTotal>;
+}
+
+interface TakenPage {
+  readonly samples: readonly Sample[];
+  readonly cutMetrics: readonly string[];
+  /** Why the first series that is left out or unknown is so. */
+  readonly flaw: string | undefined;
+}
+
+export const pageLimits: TextLimits = { bytes: 4 * 2 ** 20, series: 2_000, seriesCharacters: 500_000, errors: 100 };
+const timeoutMs = 10_000;
+
+export class Replica {
+  /** The monotonic time since which every request has failed although the replica was ready, or null. */
+  failingSinceMs: number | null = null;
+  /** True if the last round gave no page of this replica. */
+  hasMissedRound = false;
+  readonly #names: SeriesNames;
+  readonly #counters = new ReplicaCounters();
+  readonly #untyped = new UntypedCounters();
+  /**
+   * The series of the last good page, by their names and labels as the application wrote them. A text is the reason why
+   * the series is left out.
+   */
+  #known: ReadonlyMap<string, MetricDefinition | string> | null = null;
+  /** The place and the selection of the last good page; null if a part of that page was not read. */
+  #scope: string | null = null;
+
+  constructor(names: SeriesNames) {
+    this.#names = names;
+  }
+
+  get hasAnswered(): boolean {
+    return this.#known !== null;
+  }
+
+  /** @param roundMs the monotonic time at which the round began */
+  async scrape(page: Page, readPage: NonNullable<Probes['readPage']>, roundMs: number): Promise<Scrape> {
+    const { address, port, path, selection } = page;
+    const unmatched = new Set(selection);
+    const isSelected = (name: string): boolean => {
+      const matching = selection.filter((pattern) => matchesName(pattern, name));
+      for (const pattern of matching) unmatched.delete(pattern);
+      return selection.length === 0 || matching.length > 0;
+    };
+    const reader = new TextReader(isSelected, pageLimits);
+    const onText = (text: string): boolean => reader.write(Buffer.from(text, 'latin1'));
+    const failure = await readPage({ address, port, path, timeoutMs, onText });
+    if (!page.isStillOwn()) return { samples: null, obstacle: null };
+    if (failure !== null && !reader.isFull) return { samples: null, obstacle: describeFailure(page, failure) };
+    if (!reader.isFull) reader.end(true);
+    const { series, error } = reader.result();
+    const limit = describeLimit(reader.reachedLimit);
+    if (series.length === 0 && error !== undefined)
+      return { samples: null, obstacle: limit ?? unreadable(`port ${port}: the page is not in the Prometheus format`) };
+    const scope = error === undefined ? JSON.stringify([port, path, selection]) : null;
+    const { samples, cutMetrics, flaw } = this.#take(series, scope, roundMs);
+    // A limit ends the reading in the middle of the last metric.
+    const lastNames = series.slice(limit === null ? series.length : -1).map(({ name }) => name);
+    const obstacle = limit ?? describeFlaw(error ?? flaw, unmatched);
+    return { samples, obstacle, cutMetrics: [...cutMetrics, ...lastNames], lacksEvents: this.#counters.lacksEvents };
+  }
+
+  #take(series: readonly PrometheusSeries[], scope: string | null, roundMs: number): TakenPage {
+    const known = new Map<string, MetricDefinition | string>();
+    const values: PageValues = { gauges: [], totals: new Map() };
+    const cutMetrics = new Set<string>();
+    let flaw: string | undefined;
+    for (const line of series) {
+      const key = `${line.type} ${metricId({ name: line.name, attributes: line.labels })}`;
+      const metric = known.has(key) ? 'the series appears twice' : (this.#known?.get(key) ?? this.#names.define(line));
+      if (!known.has(key)) known.set(key, metric);
+      if (typeof metric === 'string') {
+        flaw ??= `line ${line.line}: ${metric}`;
+        cutMetrics.add(line.name);
+      } else if (Number.isFinite(line.value)) this.#addValue(values, key, metric, line);
+    }
+    const { gauges, totals } = values;
+    const increases = this.#counters.read(totals, this.#describePreviousPage(scope), roundMs);
+    this.#known = known;
+    this.#scope = scope;
+    return { samples: [...gauges, ...increases], cutMetrics: [...cutMetrics], flaw: flaw ?? this.#describeErratic() };
+  }
+
+  #addValue({ gauges, totals }: PageValues, key: string, metric: MetricDefinition, line: PrometheusSeries): void {
+    const { value, type, isUntyped } = line;
+    if (type === 'counter') return void totals.set(key, { metric, total: value });
+    gauges.push({ metric, value });
+    const counter = isUntyped === true ? this.#untyped.counterOf(metric, value) : null;
+    if (counter !== null) totals.set(key, { metric: counter, total: value, hasPast: true });
+  }
+
+  #describePreviousPage(scope: string | null): 'whole' | 'other' | 'failed' {
+    if (scope === null || scope !== this.#scope) return 'other';
+    return this.hasMissedRound ? 'failed' : 'whole';
+  }
+
+  #describeErratic(): string | undefined {
+    const name = this.#counters.erraticName;
+    return name && `the counter ${name} keeps falling, as when several workers answer in turn with their own totals`;
+  }
+}
+
+/** A framework that mounts the page as an application of its own redirects to the path with a final slash. */
+function describeFailure({ port, path }: Page, failure: string): Obstacle {
+  const mayLackSlash = /^HTTP status 30[178]$/.test(failure) && !/\/$|\?/.test(path);
+  return unreadable(
+    `port ${port}: ${failure}${mayLackSlash ? '; try the path with a final slash, as in /metrics/' : ''}`,
+  );
+}
+
+function describeLimit(text: string | undefined): Obstacle | null {
+  return text === undefined ? null : { reason: 'app-metrics-limit', text };
+}
+
+function describeFlaw(error: string | undefined, unmatched: ReadonlySet<string>): Obstacle | null {
+  if (error !== undefined) return { reason: 'app-metrics-invalid', text: error };
+  const [name] = unmatched;
+  return name === undefined ? null : { reason: 'app-metrics-absent', text: `its page lacks ${withoutAddresses(name)}` };
+}

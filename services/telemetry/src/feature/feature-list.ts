@@ -1,0 +1,57 @@
+/** The form of a list of features, such as telemetry-features.ts. The node starts whichever list it is given. */
+import type { CheckInfo } from '@starling/contract';
+import type { LongRecap, LongSpan } from '../history/format/long-recap.js';
+import type { FeatureContext, SettingTable, Started } from './feature.js';
+import type { NodeServices } from './needs.js';
+
+/** A feature with any settings, needs and offers. */
+export interface ListedFeature {
+  readonly settings?: SettingTable;
+  readonly fallbacks?: object;
+  readonly start: (context: never) => Started<{ readonly offers?: object }>;
+}
+
+type FeatureTable = Readonly<Record<string, ListedFeature>>;
+
+type NeedsOf<Feature extends ListedFeature> = Omit<Parameters<Feature['start']>[0], keyof FeatureContext>;
+type OffersOf<Feature> = Feature extends { readonly fallbacks: infer Offers } ? Offers : void;
+
+/** Starts a feature with its needs, and resolves to its offers. */
+type Starter<Needed, Offers> = (...needs: keyof Needed extends never ? [] : [Needed]) => Promise<Offers>;
+
+export type Starters<Features extends FeatureTable> = {
+  readonly [Name in keyof Features]: Starter<NeedsOf<Features[Name]>, OffersOf<Features[Name]>>;
+};
+
+/** The functions that the node itself takes from single features. */
+export interface ListOffers {
+  /** Returns the state of the network's checks, for `/metrics/network`. */
+  readonly checks?: () => readonly CheckInfo[];
+  /** Returns this machine's history of a month or a year for the API, because a large network does not publish it. */
+  readonly ownLongHistory?: (span: LongSpan) => LongRecap;
+}
+
+/** `Evaluator` is what the list needs of the part of the node that evaluates the results of its features. */
+export interface FeatureList<Evaluator = unknown, Services = NodeServices> {
+  /** The features by name. The node calls their hooks in this order, whatever the order of their starts. */
+  readonly features: FeatureTable;
+  /** Starts each feature once. */
+  readonly connect: (
+    start: Readonly<Record<string, (needs?: object) => Promise<unknown>>>,
+    node: Services,
+    evaluator: Evaluator,
+  ) => Promise<ListOffers>;
+}
+
+/** Lets the compiler check the needs and the order of the starts in `connect`. */
+export function listFeatures<Features extends FeatureTable, Evaluator = unknown, Services = NodeServices>(
+  features: Features,
+  connect: (start: Starters<Features>, node: Services, evaluator: Evaluator) => Promise<ListOffers>,
+): FeatureList<Evaluator, Services> {
+  return { features, connect: (start, node, evaluator) => connect(start as Starters<Features>, node, evaluator) };
+}
+
+/** Returns the settings that the features of a list declare, by their keys. */
+export function settingsOfList({ features }: Pick<FeatureList, 'features'>): SettingTable {
+  return Object.fromEntries(Object.values(features).flatMap(({ settings = {} }) => Object.entries(settings)));
+}

@@ -1,0 +1,67 @@
+/** Runs a machine's month and year of history in virtual time, with its file in memory. */
+import type { MetricDefinition } from '@starling/gossip';
+import type { Reading } from '../../feature/feature.js';
+import { SeriesRecorder } from '../../series/series-recorder.js';
+import { MemoryFile } from '../history.fixture.js';
+import { LongHistory } from './long-history.js';
+import { longKinds, type LongRecap, type LongSpan } from '../format/long-recap.js';
+import { publishingTo } from '../../records/record-publisher.fixture.js';
+
+export const hourMs = 3_600_000;
+export const dayMs = 24 * hourMs;
+
+export const received: MetricDefinition = {
+  name: 'system.network.io',
+  attributes: { 'network.io.direction': 'receive' },
+  unit: 'By',
+  type: 'counter',
+  exponent: 0,
+};
+
+export class VirtualMachine {
+  wallMs: number;
+  monotonicMs = 0;
+  nodeCount = 10;
+  custom: readonly string[] = [];
+  readonly file = new MemoryFile();
+  /** The records that the node has published, by the name of their kind. */
+  readonly records = new Map<string, Uint8Array>();
+  publishedBytes = 0;
+  #history: LongHistory | null = null;
+  #recorder = new SeriesRecorder();
+
+  constructor(wallMs: number) {
+    this.wallMs = wallMs;
+  }
+
+  /** Starts or restarts the history on the same file. Unsaved values are lost, as in a power cut. */
+  async start(): Promise<LongHistory> {
+    this.records.clear();
+    this.#recorder = new SeriesRecorder();
+    this.#history = await LongHistory.open({
+      file: this.file,
+      phase: 0.3,
+      clock: { now: () => ({ monotonicMs: this.monotonicMs, wallMs: this.wallMs }) },
+      nodeCount: () => this.nodeCount,
+      publish: publishingTo((kind, _value, { payload }) => {
+        this.records.set(kind.name, payload);
+        this.publishedBytes += payload.length;
+      }),
+    });
+    return this.#history;
+  }
+
+  /** Advances virtual time by `durationMs`, and records a measurement every `stepMs`. */
+  run(durationMs: number, stepMs: number, read: () => readonly Reading[]): void {
+    for (let passedMs = 0; passedMs < durationMs; passedMs += stepMs) {
+      this.wallMs += stepMs;
+      this.monotonicMs += stepMs;
+      this.#history?.record(this.#recorder.measure(read(), this.monotonicMs), this.custom);
+    }
+  }
+
+  /** Returns the month or year of history that another node would read from this node's published record. */
+  shown(span: LongSpan): LongRecap | null {
+    return longKinds[span].decode(this.records.get(span) ?? new Uint8Array());
+  }
+}

@@ -1,0 +1,16 @@
+import type { Collector } from '../collector.js';
+import { Total } from '../counters.js';
+import { parseTcpCounters } from '../../machine/proc.js';
+import { counter, rounding } from '../reading.js';
+
+const metric = counter('starling.network.tcp.retransmissions', '{segment}', rounding.whole);
+
+export const tcp: Collector = {
+  name: 'tcp',
+  description: 'TCP segments that were sent again',
+  speed: 'slow',
+  open: ({ readRequired }) => {
+    const total = new Total();
+    return () => [{ metric, value: total.next(parseTcpCounters(readRequired('/proc/net/snmp')).get('RetransSegs')) }];
+  },
+};

@@ -1,0 +1,44 @@
+/** What a collector returns: definition and value together, so that devices may come and go. */
+import type { Reading } from '../feature/feature.js';
+import type { MetricDefinition } from '@starling/gossip';
+
+/**
+ * A reading before it is known whether this machine has the metric. `value` is null if there is none yet, and undefined
+ * if it cannot be read.
+ */
+export interface Measurement extends Omit<Reading, 'value'> {
+  readonly value: number | null | undefined;
+  readonly rank?: Rank;
+  /** True if the source declares the gauge as `untyped`. */
+  readonly isUntyped?: true | undefined;
+}
+
+/**
+ * The order in which series get the room in a descriptor: `machine`, `user`, `detail`, `job`. Rules see all series, and one with a
+ * condition comes first; otherwise a `local` one is not published. Neither is the series of an `application`, which the recorder
+ * gets through the hook `series` instead. A series that is `derived` from a user's series is recorded, but not published.
+ */
+export type Rank = 'machine' | 'user' | 'detail' | 'job' | 'local' | 'application' | 'derived';
+
+export interface RankedReading extends Reading {
+  /** By default `machine`. */
+  readonly rank?: Rank;
+}
+
+/** For a mount or sensor that exists but cannot be measured. Without its series, a condition would end as if it were gone. */
+export function unmeasurable(metric: MetricDefinition, reason?: string): Measurement {
+  return { metric, value: null, reason, rank: 'local', isUnmeasurable: true };
+}
+
+type Attributes = MetricDefinition['attributes'];
+
+export function gauge(name: string, unit: string, exponent: number, attributes: Attributes = {}): MetricDefinition {
+  return { name, attributes, unit, type: 'gauge', exponent };
+}
+
+export function counter(name: string, unit: string, exponent: number, attributes: Attributes = {}): MetricDefinition {
+  return { name, attributes, unit, type: 'counter', exponent };
+}
+
+/** Decimal exponents to which values are rounded: enough digits for a person, and few bytes in each sample. */
+export const rounding = { thousandth: -3, hundredth: -2, whole: 0, kilobyte: 3, tenthOfMegabyte: 5 } as const;

@@ -1,0 +1,218 @@
+/** Reads one text file or exporter with metrics of users. Neither may block, fill the memory, or reach other machines unasked. */
+import { setImmediate } from 'node:timers/promises';
+import { TextDecoder } from 'node:util';
+import type { Host, OpenFile } from '../machine/host.js';
+import { encodingOf } from '@starling/runtime';
+import { type ParsedLine, PrometheusParser, type PrometheusSeries } from './prometheus-text.js';
+
+/** What a file or a page of an exporter contains. */
+export interface MetricsText {
+  readonly series: readonly PrometheusSeries[];
+  /** Why a part of it cannot be read: the first such place. */
+  readonly error: string | undefined;
+  readonly modifiedAtMs?: number;
+}
+
+export interface TextLimits {
+  readonly bytes: number;
+  /** Selected series, and the characters of their names and labels. */
+  readonly series: number;
+  readonly seriesCharacters: number;
+  /** A text with more invalid lines is not in this format. */
+  readonly errors: number;
+}
+
+const textLimits: TextLimits = { bytes: 128 * 2 ** 20, series: 10_000, seriesCharacters: 4_000_000, errors: 1_000 };
+/** The event loop runs after each so many lines. */
+const linesPerTurn = 256;
+const maxRedirects = 3;
+const blockBytes = 512;
+/** A file up to this size is parsed only when its bytes have changed. */
+const maxComparedBytes = 65_536;
+
+/** The returned function reads the file, and throws if nothing can be read. */
+export function metricsFileReader(host: Host, path: string): (cancelled: AbortSignal) => Promise<MetricsText> {
+  let hadFinalLineFeed = false;
+  let parsed: { readonly bytes: Buffer; readonly text: MetricsText } | null = null;
+  return async (cancelled) => {
+    const file = await host.openFile(path);
+    try {
+      const status = await file.stat();
+      if (!status.isFile()) throw new Error('it is not a regular file');
+      const bytes = await readSmallFile(file, status.size);
+      if (bytes !== null && parsed?.bytes.equals(bytes) === true)
+        return { ...parsed.text, modifiedAtMs: status.mtimeMs };
+      const reader = new TextReader(() => true);
+      // A script that replaces the content empties the file first, and a full disk leaves it empty.
+      if (status.size === 0) reader.fail('it is empty; if there is nothing to report, write a comment');
+      // Some programs never end their last line. A buffer or a full disk cuts a file at the end of a block.
+      const isComplete = !hadFinalLineFeed && status.size % blockBytes !== 0;
+      await reader.read(
+        asUtf8(bytes === null ? file.createReadStream({ autoClose: false, signal: cancelled }) : [bytes]),
+        isComplete,
+      );
+      parsed = bytes && { bytes, text: reader.result() };
+      hadFinalLineFeed ||= reader.hasFinalLineFeed;
+      return { ...reader.result(), modifiedAtMs: status.mtimeMs };
+    } finally {
+      await file.close();
+    }
+  };
+}
+
+/** Converts a file that begins with the byte order mark of UTF-16, and passes any other file on. */
+async function* asUtf8(parts: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  let decoder: TextDecoder | undefined;
+  for await (const part of parts) {
+    decoder ??= new TextDecoder(encodingOf(part), { fatal: true });
+    yield decoder.encoding === 'utf-8' ? part : Buffer.from(decoder.decode(part, { stream: true }));
+  }
+}
+
+/** Returns null if the file is large, or if its size has changed meanwhile. */
+async function readSmallFile(file: OpenFile, size: number): Promise<Buffer | null> {
+  if (size > maxComparedBytes) return null;
+  const buffer = Buffer.alloc(size + 1);
+  const result = await file.read?.(buffer, 0, buffer.length, 0);
+  return result?.bytesRead === size ? buffer.subarray(0, size) : null;
+}
+
+/** @throws if nothing can be read */
+export async function readExporter(
+  url: string,
+  isSelected: (name: string) => boolean,
+  cancelled: AbortSignal,
+): Promise<MetricsText> {
+  const response = await request(new URL(url), cancelled, maxRedirects);
+  const type = response.headers.get('content-type') ?? '';
+  const reader = new TextReader(isSelected);
+  if (!response.ok) reader.fail(`the response has status ${response.status}`);
+  // Before Node.js 24, a body never ends if `fetch` is cancelled after the last byte has arrived but before that byte
+  // is read. The pipe does end, so that the poller can read the exporter again.
+  if (response.ok && response.body !== null)
+    await reader.read(response.body.pipeThrough(new TransformStream(), { signal: cancelled }), true);
+  else await response.body?.cancel();
+  const page = reader.result();
+  // Some exporters send their metrics with the wrong type, so the type only explains a failure.
+  if (response.ok && page.error !== undefined && page.series.length === 0 && /html|json|protobuf/.test(type))
+    throw new Error(`the response is ${type.split(';')[0]}, not metrics: check the path of the URL`);
+  return page;
+}
+
+async function request(url: URL, cancelled: AbortSignal, redirects: number): Promise<Response> {
+  const headers = { accept: 'text/plain;version=0.0.4' };
+  const response = await fetch(url, { redirect: 'manual', headers, signal: cancelled });
+  const location = response.headers.get('location');
+  if (response.status < 300 || response.status >= 400 || location === null || redirects === 0) return response;
+  await response.body?.cancel();
+  const target = URL.canParse(location, url.href) ? new URL(location, url) : null;
+  if (target?.origin !== url.origin) throw new Error('it redirects to another address');
+  return request(target, cancelled, redirects - 1);
+}
+
+/** Keeps only the selected series of a text. */
+export class TextReader {
+  hasFinalLineFeed = false;
+  /** The limit of size that has ended the reading, in words. */
+  reachedLimit: string | undefined;
+  readonly #parser: PrometheusParser;
+  readonly #limits: TextLimits;
+  readonly #series: PrometheusSeries[] = [];
+  #bytes = 0;
+  #characters = 0;
+  #errors = 0;
+  #error: string | undefined;
+  #isFull = false;
+
+  constructor(isSelected: (name: string) => boolean, limits: TextLimits = textLimits) {
+    this.#parser = new PrometheusParser(isSelected);
+    this.#limits = limits;
+  }
+
+  /** True once a limit has ended the reading. */
+  get isFull(): boolean {
+    return this.#isFull;
+  }
+
+  /** `isComplete`: the last line is valid without a line feed. */
+  async read(parts: AsyncIterable<Uint8Array> | Iterable<Uint8Array>, isComplete: boolean): Promise<void> {
+    let lines = 0;
+    for await (const part of parts) {
+      for (const result of this.#parse(part)) {
+        this.#add(result);
+        if (this.#isFull) return;
+        if (++lines % linesPerTurn === 0) await setImmediate();
+      }
+      if (this.#isFull) return;
+    }
+    this.end(isComplete);
+  }
+
+  /** Takes one small part of the text without a pause. Returns false once a limit has ended the reading. */
+  write(part: Uint8Array): boolean {
+    for (const result of this.#isFull ? [] : this.#parse(part)) {
+      this.#add(result);
+      if (this.#isFull) break;
+    }
+    return !this.#isFull;
+  }
+
+  end(isComplete: boolean): void {
+    this.#add(this.#parser.end(isComplete));
+  }
+
+  fail(reason: string): void {
+    this.#error ??= reason;
+  }
+
+  result(): MetricsText {
+    const others = this.#errors > 1 ? ` (${this.#errors} lines are invalid)` : '';
+    return { series: this.#series, error: this.#error && this.#error + others };
+  }
+
+  #parse(part: Uint8Array): Iterable<ParsedLine> {
+    this.#bytes += part.length;
+    if (this.#bytes > this.#limits.bytes) {
+      this.#stop(`only the first ${this.#limits.bytes / 2 ** 20} MiB are read`);
+      return [];
+    }
+    this.hasFinalLineFeed = part.at(-1) === 0x0a;
+    return this.#parser.write(part);
+  }
+
+  #add(result: ParsedLine): void {
+    if (result === null) return;
+    if ('reason' in result) {
+      this.fail(`line ${result.line}: ${result.reason}`);
+      this.#isFull = ++this.#errors === this.#limits.errors;
+      return;
+    }
+    this.#characters += result.name.length + Object.entries(result.labels).join('').length;
+    if (this.#series.length < this.#limits.series && this.#characters <= this.#limits.seriesCharacters)
+      this.#series.push(result);
+    else this.#stop(`only the first ${this.#series.length} series are read`, `line ${result.line}: `);
+  }
+
+  #stop(reason: string, place = ''): void {
+    this.reachedLimit = reason;
+    this.#error = place + reason;
+    this.#isFull = true;
+  }
+}
+
+/**
+ * Calls `onChanged` when a file in the directory changes. Where the system cannot tell, as on
+ * some network file systems, or before the directory exists, nothing is called: the files are read regularly anyway.
+ */
+export function watchTextFiles(host: Host, directory: string, onChanged: () => void): void {
+  // `watch` would block the node if the directory is on a mount that hangs.
+  void host
+    .listAsync(directory)
+    .then(() => host.watch(directory, onChanged))
+    .catch(() => undefined);
+}
+
+/** Removes the query of a URL for the log, since the query may contain a secret. */
+export function withoutQuery(url: string): string {
+  return url.replace(/\?.*/, '');
+}

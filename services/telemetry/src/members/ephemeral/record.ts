@@ -1,0 +1,19 @@
+/** An ephemeral host, such as a laptop, publishes this record, so that the other nodes do not page when the host vanishes. */
+import type { NodeId } from '@starling/gossip/format';
+import type { KnownNetwork } from '../../feature/feature.js';
+import type { RecordKind } from '../../records/record-kind.js';
+import { codecOf, field } from '../../records/fields.js';
+
+export const ephemeralKind: RecordKind<boolean> = {
+  name: 'ephemeral',
+  number: 105,
+  priority: 'essential',
+  isPublishedAtStart: true,
+  summary: 'Whether the machine may vanish without a farewell, as a laptop does.',
+  examples: [true],
+  ...codecOf(field.boolean),
+};
+
+export function mayVanish(node: NodeId, { record }: Pick<KnownNetwork, 'record'>): boolean {
+  return record(ephemeralKind, node) === true;
+}

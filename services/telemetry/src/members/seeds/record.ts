@@ -1,0 +1,16 @@
+/** The record of the seeds that an operator has signed (PROTOCOL 6.12). */
+import { decodeSeedList, encodeSeedList, seedEntries } from '@starling/gossip/format';
+import { type ReplicatedKind, replicatedKind } from '../../replicated/entries.js';
+import { firstItems } from '../../records/shrinking.js';
+
+export { type SeedList, seedListLimits, seedsEntryKey } from '@starling/gossip/format';
+
+/** A node whose records are full does not repeat the seeds, and another node then does. */
+export const seedsKind: ReplicatedKind = replicatedKind({
+  ...seedEntries,
+  priority: 'normal',
+  shrinks: firstItems('the signed seeds'),
+  summary: 'The seeds that an operator has signed. A few nodes repeat them.',
+});
+
+export const seedListCodec = { encode: encodeSeedList, decode: decodeSeedList } as const;

@@ -1,0 +1,196 @@
+import { type SubmittedRecord, submissionLimits } from '@starling/gossip';
+import { limits } from '@starling/gossip/format';
+import { describe, expect, it } from 'vitest';
+import { recordKinds } from '@starling/monitor/record-kind-list';
+import { codecOf, field } from './fields.js';
+import type { RecordKind } from './record-kind.js';
+import { firstItems, firstItemsOf, isEmptyList } from './shrinking.js';
+import { blindSpotsKind } from './blind-spots.js';
+import { hasReservedPlace, RecordPublisher, type RecordPublisherOptions } from './record-publisher.js';
+
+type ListKind = RecordKind<readonly string[]>;
+
+function listKind(name: string, number: number, priority: RecordKind['priority']): ListKind {
+  const declared = { name, number, priority, summary: '', examples: [], isEmpty: isEmptyList };
+  return { ...declared, shrinks: firstItems(`some ${name}`), ...codecOf(field.list(field.text(99), 120)) };
+}
+
+const faultsKind = listKind('faults', 900, 'essential');
+const causesKind = listKind('causes', 901, 'essential');
+const rowsKind = listKind('rows', 902, 'normal');
+const pastKind = listKind('past', 903, 'history');
+
+/** Returns items of 100 bytes each. */
+function items(count: number): string[] {
+  return Array.from({ length: count }, (_, index) => String(index).padEnd(99));
+}
+
+class Node {
+  readonly submitted: SubmittedRecord[] = [];
+  readonly payloads = new Map<number, Uint8Array>();
+  readonly publish: RecordPublisher['publish'];
+
+  constructor(options: Partial<RecordPublisherOptions> = {}) {
+    const room = options.room ?? { totalBytes: 10_000, kinds: 10 };
+    const submit = (records: readonly SubmittedRecord[]): void => {
+      this.submitted.push(...records);
+      for (const { kind, payload } of records) this.payloads.set(kind, payload);
+      expect([...this.payloads.values()].reduce((sum, { length }) => sum + length, 0)).toBeLessThanOrEqual(
+        room.totalBytes,
+      );
+      expect(this.payloads.size).toBeLessThanOrEqual(room.kinds);
+    };
+    this.publish = new RecordPublisher({
+      kinds: [blindSpotsKind, faultsKind],
+      submit,
+      ...options,
+      room,
+    }).publish;
+  }
+
+  counts(...kinds: ListKind[]): (number | undefined)[] {
+    return kinds.map((kind) => kind.decode(this.payloads.get(kind.number) ?? new Uint8Array())?.length);
+  }
+
+  get blindSpots(): string[] {
+    const spots = blindSpotsKind.decode(this.payloads.get(blindSpotsKind.number) ?? new Uint8Array()) ?? [];
+    return spots.map(({ what, reason }) => `${what}: ${reason}`);
+  }
+}
+
+describe('a stated value', () => {
+  it('is sent only if its bytes have changed', () => {
+    const node = new Node();
+    const long = 'x'.repeat(200);
+    for (const text of ['a', 'a', `${long}1`, `${long}2`, 'a']) node.publish(faultsKind, [text], { isUrgent: true });
+    expect(node.submitted.map(({ isUrgent }) => isUrgent)).toEqual([true, true, true]);
+  });
+
+  it('is repeated if its kind is volatile, since no repair replaces a lost record', () => {
+    const node = new Node();
+    for (const text of ['a', 'a']) node.publish({ ...rowsKind, number: 1_900 }, [text]);
+    expect(node.submitted).toHaveLength(2);
+  });
+
+  it('is sent empty only to replace a value with content', () => {
+    const node = new Node();
+    for (const value of [[], ['a'], [], []]) node.publish(rowsKind, value);
+    expect(node.submitted.map(({ payload }) => rowsKind.decode(payload))).toEqual([['a'], []]);
+  });
+
+  it('is urgent when its faults begin or end', () => {
+    const node = new Node();
+    for (const [step, faults] of [[], ['db'], ['db'], []].entries()) node.publish(faultsKind, [`${step}`], { faults });
+    expect(node.submitted.map(({ isUrgent }) => isUrgent)).toEqual([false, true, false, true]);
+  });
+
+  it.each([
+    ['count', rowsKind, 120],
+    ['size', { ...rowsKind, maxBytes: 450 }, 4],
+  ])('beyond the largest %s of its kind is cut and reported', (_limit, kind, count) => {
+    const node = new Node({ room: submissionLimits });
+    node.publish(kind, items(121));
+    expect([node.counts(kind), node.blindSpots]).toEqual([[count], ['some rows: their record is full']]);
+    node.publish(kind, items(count));
+    expect(node.blindSpots).toEqual([]);
+  });
+
+  it('that cannot shrink and fits in no bundle is reported', () => {
+    const node = new Node();
+    const kind = { name: 'text', number: 904, priority: 'normal', summary: '', examples: [] } as const;
+    node.publish({ ...kind, ...codecOf(field.text(20_000)) }, 'x'.repeat(20_000));
+    expect([node.payloads.has(904), node.blindSpots]).toEqual([false, ['the record "text": the record is too large']]);
+  });
+});
+
+describe('a node that lacks bytes', () => {
+  it('gives late evidence the room of the lowest priority, and lets the cut lists grow again by itself', () => {
+    const node = new Node();
+    node.publish(pastKind, items(30));
+    node.publish(rowsKind, items(40));
+    node.submitted.length = 0;
+    node.publish(faultsKind, items(70), { isUrgent: true });
+    expect(node.counts(faultsKind, rowsKind, pastKind)).toEqual([70, 9, 0]);
+    expect(node.submitted.filter(({ isUrgent }) => isUrgent).map(({ kind }) => kind)).toEqual([faultsKind.number]);
+    expect(node.submitted.slice(0, 3).at(-1)?.kind).toBe(faultsKind.number);
+    expect(node.blindSpots.sort()).toEqual(['some past: their record is full', 'some rows: their record is full']);
+    node.publish(faultsKind, []);
+    expect([node.counts(faultsKind, rowsKind, pastKind), node.blindSpots]).toEqual([[0, 40, 30], []]);
+  });
+
+  it('shares the room equally within a priority, and leaves a small record whole', () => {
+    const node = new Node();
+    const smallKind = listKind('small', 905, 'essential');
+    node.publish(faultsKind, items(90));
+    node.publish(smallKind, items(5));
+    node.publish(causesKind, items(90));
+    expect(node.counts(faultsKind, causesKind, smallKind)).toEqual([37, 37, 5]);
+  });
+
+  it('does not publish a cut record again for each small change of another record', () => {
+    const node = new Node();
+    node.publish(pastKind, items(80));
+    node.publish(faultsKind, items(30));
+    node.submitted.length = 0;
+    for (const count of [35, 30, 40, 31, 45, 30]) {
+      node.publish(faultsKind, items(count));
+      node.publish(pastKind, items(80));
+    }
+    expect(node.submitted.map(({ kind }) => kind)).toEqual(Array(6).fill(faultsKind.number));
+  });
+
+  it('cuts the list that is named last first', () => {
+    const { keep } = firstItemsOf<{ a: number[]; b: number[] }>('', 'a', 'b');
+    const value = { a: [1, 2], b: [3, 4] };
+    expect([keep(value, 3, 0), keep(value, 1, 0)]).toEqual([
+      { a: [1, 2], b: [3] },
+      { a: [1], b: [] },
+    ]);
+  });
+});
+
+it('a node that lacks places keeps the places of evidence, and reports the kind that gets none', () => {
+  const node = new Node({ room: { totalBytes: 10_000, kinds: 3 } });
+  for (const kind of [rowsKind, pastKind, faultsKind]) node.publish(kind, items(1));
+  expect(node.counts(rowsKind, pastKind, faultsKind)).toEqual([1, undefined, 1]);
+  expect(node.blindSpots).toEqual(['some past: the node publishes too many kinds of records']);
+  node.publish(pastKind, []);
+  expect(node.blindSpots).toEqual([]);
+});
+
+describe('with the kinds of all features', () => {
+  /** Has the declarations of a real kind. Its value is the size of its payload, and each byte is an item. */
+  const sized = ({ name, number, priority, maxBytes, shrinks }: RecordKind): RecordKind<number> => ({
+    name,
+    number,
+    priority,
+    maxBytes,
+    summary: '',
+    examples: [],
+    encode: (bytes) => new Uint8Array(bytes),
+    decode: ({ length }) => length,
+    ...(shrinks && { shrinks: { what: shrinks.what, count: (bytes) => bytes, keep: (_, count) => count } }),
+  });
+  const others = recordKinds.filter((kind) => kind !== blindSpotsKind);
+
+  it('evidence that comes last gets its places and a bundle of bytes, although every record is at its largest', () => {
+    const node = new Node({ kinds: recordKinds, room: submissionLimits });
+    const atStart = others.filter(({ isPublishedAtStart }) => isPublishedAtStart === true);
+    const further = Array.from({ length: 20 }, (_, index) => ({ ...rowsKind, number: 800 + index }));
+    const unreserved = others.filter(({ priority }) => priority !== 'essential');
+    for (const kind of [...atStart, ...unreserved, ...further, ...others.filter(hasReservedPlace)])
+      node.publish(sized(kind), kind.maxBytes);
+    const essential = others.filter(({ priority }) => priority === 'essential');
+    const bytesOf = ({ number }: RecordKind): number => node.payloads.get(number)?.length ?? 0;
+    expect(essential.filter((kind) => bytesOf(kind) < (kind.shrinks ? 512 : kind.maxBytes))).toEqual([]);
+    const listBytes = essential.reduce((sum, kind) => sum + (kind.shrinks ? bytesOf(kind) : 0), 0);
+    expect(listBytes).toBeGreaterThanOrEqual(limits.maxBundleBytes);
+  });
+
+  it('a host outside Kubernetes has a place for every kind that it can publish', () => {
+    const node = new Node({ kinds: recordKinds, room: submissionLimits });
+    for (const kind of others.filter(({ isPublishedAtStart }) => isPublishedAtStart !== true))
+      node.publish(sized(kind), 1);
+    expect(node.blindSpots).toEqual([]);
+  });
+});

@@ -1,0 +1,19 @@
+import { expect, it } from 'vitest';
+import { applicationSource } from '../measuring/application-source.js';
+import { SeriesRecorder } from './series-recorder.js';
+
+it('an application with ever new labels takes bounded memory, and a rare counter of the machine keeps its rate', () => {
+  const recorder = new SeriesRecorder();
+  const rare = { name: 'rare', attributes: {}, unit: '1', type: 'counter' } as const;
+  recorder.measure([{ metric: rare, value: 0 }], 0);
+  for (let page = 0; page < 32; page++) {
+    const readings = Array.from({ length: 500 }, (_, i) => ({
+      metric: { name: 'request', attributes: { id: `${page}-${i}` }, unit: '1', type: 'gauge' } as const,
+      value: 1,
+      source: applicationSource('shop'),
+    }));
+    recorder.measure(readings, 15_000 * page);
+    expect(recorder.size).toBeLessThan(8_000);
+  }
+  expect(recorder.measure([{ metric: rare, value: 960 }], 480_000)).toMatchObject([{ value: 2 }]);
+});

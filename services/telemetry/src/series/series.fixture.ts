@@ -1,0 +1,61 @@
+/** Runs the store of one machine in virtual time, with its files in memory. */
+import { MemoryBlocks } from '../feature/block-storage.fixture.js';
+import type { BlockStorage } from '../feature/block-storage.js';
+import type { SeriesReading } from './series.js';
+import { SeriesRecorder } from './series-recorder.js';
+import { Losses } from './store/losses.js';
+import { SeriesStore } from './store/series-store.js';
+
+export const startMs = Date.UTC(2027, 0, 1);
+export const minuteMs = 60_000;
+
+export function usage(service: string, value: number, source: string = 'services'): SeriesReading {
+  return {
+    metric: { name: 'memory', attributes: { service }, unit: 'By', type: 'gauge' },
+    value,
+    source,
+  };
+}
+
+export class VirtualStore {
+  readonly disk = new MemoryBlocks();
+  wallMs = startMs;
+  monotonicMs = 0;
+  readonly #losses = new Losses();
+  store!: SeriesStore;
+  #recorder = new SeriesRecorder();
+
+  /** Starts on the same disk. Without an earlier `store.close()`, this is a power cut. */
+  async start(limit?: number, storage: BlockStorage = this.disk): Promise<this> {
+    this.store = new SeriesStore(storage, limit, this.#losses);
+    this.#recorder = new SeriesRecorder();
+    await this.store.opened;
+    return this;
+  }
+
+  /** Measures at the end of every step. */
+  async run(minutes: number, read: () => readonly SeriesReading[], stepMs: number = 30_000): Promise<void> {
+    for (let passedMs = 0; passedMs < minutes * minuteMs; passedMs += stepMs) {
+      this.wallMs += stepMs;
+      this.monotonicMs += stepMs;
+      this.store.record(this.#recorder.measure(read(), this.monotonicMs), true, this, this.#recorder.gaps);
+      await this.store.settled();
+    }
+  }
+
+  /** Returns the values of each service from `startMs` on, with null for a missing value. */
+  async values(
+    stepMinutes: number,
+    steps: number,
+    statistic: 'mean' | 'max' = 'mean',
+  ): Promise<Record<string, (number | null)[]>> {
+    const found: Record<string, (number | null)[]> = {};
+    const range = { fromMs: startMs, stepMs: stepMinutes * minuteMs, steps };
+    await this.store.read([...this.store.series], range, statistic, ({ entry }, values) => {
+      found[entry.attributes['service'] ?? ''] = Array.from(values, (value) =>
+        Number.isNaN(value) ? null : Number(value.toPrecision(3)),
+      );
+    });
+    return found;
+  }
+}

@@ -1,0 +1,89 @@
+/** Remembers when stored values are too low: a limit has left out series, or a restart has lost the last events of a program. */
+import { BoundedMap } from '@starling/gossip';
+import { type StateDeclaration, stored } from '../../feature/state.js';
+import { minuteMs, storedSourceOf } from './layout.js';
+import type { StepRange } from './step-totals.js';
+
+/** Consecutive minutes in which the counters of a source lack events. The times are Unix times. */
+interface Interruption {
+  readonly source: string;
+  readonly fromMs: number;
+  toMs: number;
+}
+
+/** The Unix times between which limits have cost a metric series. */
+export interface Cut {
+  readonly metric: string;
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+export interface SavedLosses {
+  readonly cuts: readonly Cut[];
+  readonly interruptions: readonly Interruption[];
+}
+
+export const lossesFile: StateDeclaration<SavedLosses> = {
+  name: 'series-losses.json',
+  maxBytes: 1_048_576,
+  content: 'times in which series are incomplete',
+  schema: stored.object({
+    cuts: stored.list(stored.object({ metric: stored.text, fromMs: stored.time, untilMs: stored.time })),
+    interruptions: stored.list(stored.object({ source: stored.text, fromMs: stored.time, toMs: stored.time })),
+  }),
+};
+
+const maxCutMetrics = 2_000;
+const maxInterruptions = 500;
+/** An interrupted minute lacks at most half of its events, so a step with this share of such minutes is within 5 %. */
+const negligibleShare = 0.1;
+
+export class Losses {
+  readonly #cuts = new BoundedMap<string, Cut>(maxCutMetrics);
+  readonly #interruptions: Interruption[];
+
+  constructor(saved: SavedLosses | null = null) {
+    for (const cut of saved?.cuts ?? []) this.#cuts.set(cut.metric, cut);
+    this.#interruptions = [...(saved?.interruptions ?? [])];
+  }
+
+  get saved(): SavedLosses {
+    return { cuts: [...this.#cuts.values()], interruptions: this.#interruptions };
+  }
+
+  cutOf(metric: string): Cut | undefined {
+    return this.#cuts.get(metric);
+  }
+
+  /** By default, a cut covers the minute before its measurement. */
+  noteCut(metric: string, untilMs: number, fromMs: number = untilMs - minuteMs): void {
+    const known = this.#cuts.get(metric) ?? { fromMs, untilMs };
+    this.#cuts.set(metric, {
+      metric,
+      fromMs: Math.round(Math.min(fromMs, known.fromMs)),
+      untilMs: Math.round(Math.max(untilMs, known.untilMs)),
+    });
+  }
+
+  /** @param fromMs the Unix time at which the interrupted minute begins */
+  noteInterruption(wholeSource: string, fromMs: number): void {
+    const source = storedSourceOf(wholeSource);
+    const toMs = fromMs + minuteMs;
+    const last = this.#interruptions.filter((interruption) => interruption.source === source).at(-1);
+    if (last?.toMs === fromMs || last?.toMs === toMs) last.toMs = toMs;
+    else this.#interruptions.push({ source, fromMs, toMs });
+    if (this.#interruptions.length > maxInterruptions) this.#interruptions.shift();
+  }
+
+  /** Sets a 1 in `unmeasured` for each step in which the counters of these sources lack events. */
+  markInterruptions(unmeasured: Uint8Array, sources: ReadonlySet<string>, range: StepRange): void {
+    const interruptions = this.#interruptions.filter(({ source }) => sources.has(source));
+    for (let step = 0; step < range.steps; step++) {
+      const startMs = range.fromMs + step * range.stepMs;
+      let interruptedMs = 0;
+      for (const { fromMs, toMs } of interruptions)
+        interruptedMs += Math.max(0, Math.min(toMs, startMs + range.stepMs) - Math.max(fromMs, startMs));
+      if (interruptedMs > negligibleShare * range.stepMs) unmeasured[step] = 1;
+    }
+  }
+}

@@ -1,0 +1,100 @@
+/**
+ * The rows of one resolution in one file. A new row replaces the row that was written longest ago, whatever time it states.
+ * So a wrong clock adds rows with wrong times, and selects no row to overwrite.
+ */
+import type { BlockFile, BlockWrite } from '../../feature/block-storage.js';
+import { decodeRowHeader, positionOfTier, rowBytes, type RowHeader, tiers } from './layout.js';
+
+export type RowVisitor = (row: Uint8Array, header: RowHeader) => void;
+
+const rowsPerRead = 128;
+/** While the disk rejects writes, this many rows wait in memory. That is four hours of minutes. */
+const maxUnsavedRows = 240;
+
+export class Ring {
+  readonly stepMs: number;
+  /** The highest sequence of all rows. */
+  sequence = 0;
+  readonly #file: BlockFile;
+  readonly #position: number;
+  /** The interval of each row, or 0, so that a read can skip most of the file. */
+  readonly #intervals: Uint32Array;
+  /** The rows that are not on the disk yet, by index, oldest first. */
+  readonly #unsaved = new Map<number, Uint8Array>();
+  #next = 0;
+
+  constructor(file: BlockFile, level: 0 | 1 | 2) {
+    this.stepMs = tiers[level].stepMs;
+    this.#file = file;
+    this.#position = positionOfTier(level);
+    this.#intervals = new Uint32Array(tiers[level].rows);
+  }
+
+  /** Visits all intact rows, and finds the place of the next row. The bytes of a row are valid only during the visit. */
+  load(visit: RowVisitor): Promise<void> {
+    return this.#scan(
+      () => true,
+      (row, header, index) => {
+        this.#intervals[index] = header.interval;
+        if (header.sequence > this.sequence) {
+          this.sequence = header.sequence;
+          this.#next = (index + 1) % this.#intervals.length;
+        }
+        visit(row, header);
+      },
+    );
+  }
+
+  has(interval: number): boolean {
+    return this.#intervals.includes(interval);
+  }
+
+  hasRowBefore(unixMs: number): boolean {
+    return this.#intervals.some((interval) => interval > 0 && interval * this.stepMs < unixMs);
+  }
+
+  append(row: Uint8Array, { sequence, interval }: RowHeader): void {
+    this.#intervals[this.#next] = interval;
+    this.#unsaved.set(this.#next, row);
+    this.#next = (this.#next + 1) % this.#intervals.length;
+    this.sequence = sequence;
+    if (this.#unsaved.size > maxUnsavedRows) this.#unsaved.delete(this.#unsaved.keys().next().value as number);
+  }
+
+  /** Returns the unsaved rows, and the function to call once they are on the disk. */
+  takeWrites(): { readonly writes: BlockWrite[]; readonly onSaved: () => void } {
+    const rows = [...this.#unsaved];
+    return {
+      writes: rows.map(([index, bytes]) => ({ position: this.#position + index * rowBytes, bytes })),
+      onSaved: () => rows.forEach(([index]) => this.#unsaved.delete(index)),
+    };
+  }
+
+  /** Visits the rows that begin between two Unix times, in no particular order. Rows that are appended meanwhile are left out. */
+  read(fromMs: number, toMs: number, visit: RowVisitor): Promise<void> {
+    const { sequence, stepMs } = this;
+    const isInRange = (interval: number): boolean => interval * stepMs >= fromMs && interval * stepMs < toMs;
+    return this.#scan(
+      (first) => this.#intervals.subarray(first, first + rowsPerRead).some(isInRange),
+      (row, header) => header.sequence <= sequence && isInRange(header.interval) && visit(row, header),
+    );
+  }
+
+  async #scan(
+    isWanted: (firstIndex: number) => boolean,
+    visit: (row: Uint8Array, header: RowHeader, index: number) => unknown,
+  ): Promise<void> {
+    const unsaved = new Map(this.#unsaved);
+    const buffer = new Uint8Array(rowsPerRead * rowBytes);
+    for (let first = 0; first < this.#intervals.length; first += rowsPerRead) {
+      if (!isWanted(first)) continue;
+      const count = Math.min(rowsPerRead, this.#intervals.length - first);
+      await this.#file.read(this.#position + first * rowBytes, buffer.subarray(0, count * rowBytes));
+      for (let offset = 0; offset < count; offset++) {
+        const row = unsaved.get(first + offset) ?? buffer.subarray(offset * rowBytes, (offset + 1) * rowBytes);
+        const header = decodeRowHeader(row);
+        if (header !== null) visit(row, header, first + offset);
+      }
+    }
+  }
+}

@@ -1,0 +1,222 @@
+/**
+ * One file with 200 series. Minutes roll up into half hours, and half hours into days. Only the three open intervals are in
+ * memory. A start rebuilds the open half hour and day from the finer rows, so they need no writes of their own.
+ */
+import type { BlockFile } from '../../feature/block-storage.js';
+import { decodeValue } from '../value-code.js';
+import {
+  decodeEntry,
+  decodeRowHeader,
+  encodeEntry,
+  type Entry,
+  entryBytes,
+  hasValue,
+  isUnknown,
+  maximumCodeAt,
+  meanCodeAt,
+  type RowHeader,
+  type SeriesDefinition,
+  slotsPerFile,
+  tiers,
+} from './layout.js';
+import { OpenInterval } from './open-interval.js';
+import { Ring } from './ring.js';
+import { type ReadOptions, type Statistic, type StepRange, StepTotals } from './step-totals.js';
+
+export interface SlotSeries extends Entry {
+  readonly slot: number;
+  /** The sequence of the newest row with a value of the series. */
+  lastSequence: number;
+}
+
+export type { ReadOptions, Statistic, StepRange };
+
+interface Tier {
+  readonly ring: Ring;
+  readonly open: OpenInterval;
+}
+
+export class SeriesFile {
+  readonly slots = new Array<SlotSeries | undefined>(slotsPerFile).fill(undefined);
+  readonly #file: BlockFile;
+  readonly #tiers: readonly [Tier, Tier, Tier];
+  readonly #unsavedEntries = new Map<number, Uint8Array>();
+  /** The sequence of the open minute. */
+  #sequence = 1;
+  #surveyedBeforeSeconds = 0;
+
+  constructor(file: BlockFile) {
+    this.#file = file;
+    const tier = (level: 0 | 1 | 2): Tier => ({ ring: new Ring(file, level), open: new OpenInterval() });
+    this.#tiers = [tier(0), tier(1), tier(2)];
+  }
+
+  /** Reads an existing file. Rejects if the file cannot be read, because a write could then replace good values. */
+  async load(): Promise<void> {
+    const entries = new Uint8Array(slotsPerFile * entryBytes);
+    await this.#file.read(0, entries);
+    const all = this.slots.flatMap((_, slot): SlotSeries[] => {
+      const entry = decodeEntry(entries.subarray(slot * entryBytes, (slot + 1) * entryBytes));
+      return entry === null ? [] : [{ ...entry, slot, lastSequence: 0 }];
+    });
+    for (const series of all) this.slots[series.slot] = series;
+    for (const level of [2, 1, 0] as const) await this.#loadTier(level, all);
+    const sequences = [...this.#tiers.map(({ ring }) => ring.sequence), ...all.map((series) => series.firstSequence)];
+    this.#sequence = Math.max(...sequences) + 1;
+    for (const { slot, lastSequence } of all) if (lastSequence === 0) this.slots[slot] = undefined;
+  }
+
+  async #loadTier(level: 0 | 1 | 2, all: readonly SlotSeries[]): Promise<void> {
+    const rolledUpTo = this.#tiers[level + 1]?.ring.sequence ?? Number.POSITIVE_INFINITY;
+    const unrolled: [Uint8Array, RowHeader][] = [];
+    await this.#tiers[level].ring.load((row, header) => {
+      if (header.sequence > rolledUpTo) unrolled.push([row.slice(), header]);
+      for (const series of all)
+        if (header.sequence > series.lastSequence && hasValue(row, header, series))
+          series.lastSequence = header.sequence;
+    });
+    unrolled.sort(([, a], [, b]) => a.sequence - b.sequence);
+    for (const [row, header] of unrolled) this.#rollUp(level, row, header);
+  }
+
+  /** Returns for how many minutes of recording the series has had no value. The wall clock has no part in this. */
+  idleMinutesOf(series: SlotSeries): number {
+    return this.#sequence - series.lastSequence;
+  }
+
+  /** Returns true if the series has had a value so recently that it may still exist. */
+  isRecent(series: SlotSeries): boolean {
+    return this.idleMinutesOf(series) <= 2;
+  }
+
+  /** True until the first minute of the file is closed. */
+  get isNew(): boolean {
+    return this.#sequence === 1;
+  }
+
+  /** Gives a slot to a new series, whose definition must fit into an entry. The values of the slot's earlier series are gone. */
+  assign(slot: number, definition: SeriesDefinition): SlotSeries {
+    const series = { ...definition, firstSequence: this.#sequence, lastSequence: this.#sequence, slot };
+    this.slots[slot] = series;
+    this.#unsavedEntries.set(slot, encodeEntry(series) ?? new Uint8Array(entryBytes));
+    for (const { open } of this.#tiers) open.clearSlot(slot);
+    return series;
+  }
+
+  /**
+   * Counts `seconds` of measuring in the given minute, which is a Unix time divided by a minute.
+   * @param surveyedSeconds the time for which this measurement tells which series exist
+   */
+  advance(minute: number, seconds: number, surveyedSeconds: number): void {
+    const { open } = this.#tiers[0];
+    open.sequence = this.#sequence;
+    open.interval = minute;
+    open.seconds += seconds;
+    this.#surveyedBeforeSeconds = open.surveyedSeconds;
+    open.surveyedSeconds += surveyedSeconds;
+  }
+
+  addPresence({ slot }: SlotSeries, seconds: number): void {
+    this.#tiers[0].open.addPresence(slot, seconds);
+  }
+
+  /** Counts a series as present in the open minute before the latest measurement. */
+  addPastPresence(series: SlotSeries): void {
+    this.addPresence(series, this.#surveyedBeforeSeconds);
+  }
+
+  hasValueInMinute({ slot }: SlotSeries): boolean {
+    return this.#tiers[0].open.has(slot);
+  }
+
+  add(series: SlotSeries, value: number, seconds: number): void {
+    series.lastSequence = this.#sequence;
+    this.#tiers[0].open.add(series.slot, value, value, seconds);
+  }
+
+  closeMinute(): void {
+    if (this.#tiers[0].open.seconds === 0) return;
+    this.#close(0);
+    this.#sequence += 1;
+  }
+
+  #rowOf(open: OpenInterval): Uint8Array {
+    return open.toRow(
+      (slot) => this.slots[slot]?.isZeroWhenAbsent === true,
+      (slot) => this.slots[slot] !== undefined && this.isRecent(this.slots[slot]),
+    );
+  }
+
+  #close(level: number): void {
+    const { ring, open } = this.#tiers[level] as Tier;
+    const row = this.#rowOf(open);
+    const header = decodeRowHeader(row) as RowHeader;
+    open.clear();
+    // Each step of the clock ends an interval. If every short piece got a row, a clock that keeps jumping between two days
+    // would replace the whole year within hours.
+    const isSplinter = level > 0 && 1_000 * header.seconds < ring.stepMs / 4 && ring.has(header.interval);
+    if (!isSplinter) ring.append(row, header);
+    this.#rollUp(level, row, header);
+  }
+
+  /** Adds a row to the open interval of the next coarser tier. */
+  #rollUp(level: number, row: Uint8Array, header: RowHeader): void {
+    const coarser = this.#tiers[level + 1];
+    if (coarser === undefined) return;
+    const { open, ring } = coarser;
+    const interval = Math.floor((header.interval * (this.#tiers[level] as Tier).ring.stepMs) / ring.stepMs);
+    if (open.seconds > 0 && open.interval !== interval) this.#close(level + 1);
+    open.sequence = header.sequence;
+    open.interval = interval;
+    open.seconds += header.seconds;
+    open.surveyedSeconds += header.seconds;
+    for (const series of this.slots) {
+      if (series === undefined) continue;
+      const { slot } = series;
+      if (isUnknown(row, header, series)) open.addPresence(slot, header.seconds);
+      if (!hasValue(row, header, series)) continue;
+      open.addPresence(slot, header.seconds);
+      open.add(slot, decodeValue(meanCodeAt(row, slot)), decodeValue(maximumCodeAt(row, slot)), header.seconds);
+    }
+  }
+
+  /** Writes the new entries and the closed rows. After a rejection, the next call tries again. Calls must not overlap. */
+  async save(): Promise<void> {
+    const entries = [...this.#unsavedEntries];
+    const rows = this.#tiers.map(({ ring }) => ring.takeWrites());
+    // The entries reach the disk first. Otherwise a power cut could leave new values under the name of an old series.
+    if (entries.length > 0)
+      await this.#file.write(entries.map(([slot, bytes]) => ({ position: slot * entryBytes, bytes })));
+    for (const [slot, bytes] of entries)
+      if (this.#unsavedEntries.get(slot) === bytes) this.#unsavedEntries.delete(slot);
+    const writes = rows.flatMap((tier) => tier.writes);
+    if (writes.length > 0) await this.#file.write(writes);
+    for (const { onSaved } of rows) onSaved();
+  }
+
+  /** Adds up the rows of the range. */
+  async read(wanted: readonly SlotSeries[], range: StepRange, statistic: Statistic): Promise<StepTotals> {
+    const { fromMs, stepMs, steps } = range;
+    const totals = new StepTotals(wanted, range, statistic);
+    const addRow = (row: Uint8Array, header: RowHeader, rowStepMs: number): void => {
+      const step = Math.floor((header.interval * rowStepMs - fromMs) / stepMs);
+      if (step >= 0 && step < steps) totals.addRow(step, row, header, rowStepMs);
+    };
+    const level = levelOf(range);
+    for (const { open, ring } of this.#tiers.slice(0, level + 1)) {
+      const row = open.seconds > 0 ? this.#rowOf(open) : null;
+      if (row !== null) addRow(row, decodeRowHeader(row) as RowHeader, ring.stepMs);
+    }
+    const { ring } = this.#tiers[level];
+    await ring.read(fromMs, fromMs + steps * stepMs, (row, header) => addRow(row, header, ring.stepMs));
+    totals.hasEarlierRows = ring.hasRowBefore(fromMs);
+    return totals;
+  }
+}
+
+/** Returns the coarsest tier whose rows each lie within one step of the range. */
+export function levelOf({ fromMs, stepMs }: StepRange): 0 | 1 | 2 {
+  return (
+    ([2, 1] as const).find((level) => fromMs % tiers[level].stepMs === 0 && stepMs % tiers[level].stepMs === 0) ?? 0
+  );
+}

@@ -1,0 +1,368 @@
+/** Keeps a year of this node's series in up to ten files. A file is added when the others are full and the disk has room. */
+import { groupBy } from '@starling/contract';
+import { metricId, type Now } from '@starling/gossip';
+import type { BlockStorage } from '../../feature/block-storage.js';
+import { type MeasurementGaps, noGaps, type RecordedValue } from '../series.js';
+import {
+  addsUp,
+  encodeEntry,
+  fileBytes,
+  minuteMs,
+  type SeriesDefinition,
+  slotsPerFile,
+  storedSourceOf,
+} from './layout.js';
+import { Losses } from './losses.js';
+import { chooseReplaced } from './room.js';
+import { type ReadOptions, SeriesFile, type SlotSeries, type Statistic, type StepRange } from './series-file.js';
+
+export const maxSeries = 2_000;
+export const seriesFiles = { name: 'series-0', maxBytes: fileBytes, content: 'series of this machine' } as const;
+
+/** With the open minute, a power cut loses less than five minutes. */
+const minutesPerSave = 4;
+/** All files together take at most this share of the room that they and the free space make up. */
+const maxDiskShare = 1 / 3;
+const retryMs = 10 * minuteMs;
+/** A clock before this time has not been set yet, as on a machine without a battery. */
+const earliestTimeMs = Date.UTC(2020, 0, 1);
+/** A series that is measured less often than this keeps its value in the minutes between two measurements. */
+const rareSeconds = { min: 45, max: 150 } as const;
+
+/** After the start of the node, the sources of the series need this long for their first values. */
+const startupMs = 60_000;
+/** A shorter first minute of a new store joins the second minute, because it would lack the series of the slower sources. */
+const minFirstRowMs = 45_000;
+
+export interface StoredSeries {
+  readonly id: string;
+  readonly entry: SlotSeries;
+  readonly file: SeriesFile;
+  /** The latest value since the node's start, and until when that value stands in for a missing measurement. */
+  latest: { value: number; heldUntilMs: number } | null;
+}
+
+/** Why some series have no past, or null. */
+export interface StoreObstacles {
+  readonly refusal: 'limit' | 'no-room' | 'long-labels' | null;
+  /** The error of the last failed access to a file, such as `ENOSPC`. */
+  readonly error: string | null;
+}
+
+export class SeriesStore {
+  /** Resolves when the existing files have been read. Never rejects. */
+  readonly opened: Promise<void>;
+  readonly losses: Losses;
+  readonly #storage: BlockStorage;
+  readonly #maxFiles: number;
+  readonly #files = new Map<number, SeriesFile>();
+  readonly #all = new Set<StoredSeries>();
+  readonly #byKey = new Map<string, StoredSeries>();
+  /** The recorder keeps one object for each series, so most values need no lookup by text. Null marks too long labels. */
+  readonly #byValue = new WeakMap<RecordedValue, StoredSeries | null>();
+  /** Until when each source that has found no slot does not search again. */
+  readonly #refusedUntilMs = new Map<string, number>();
+  /** The opening of files and the saves, one after the other. */
+  #work: Promise<void>;
+  /** When each metric of each source got its first slot, during the start of the node. */
+  readonly #firstAdmissionsMs = new Map<string, number>();
+  /** The series of the last complete measurement that wait for a new file. */
+  #waiting: RecordedValue[] = [];
+  #isAddingFile = true;
+  #addFileAtMs = 0;
+  #minute = 0;
+  #recordedAtMs: number | null = null;
+  #startedAtMs: number | null = null;
+  #surveyedAtMs: number | null = null;
+  /** The Unix time of the last measurement. */
+  #wallMs = 0;
+  #minutesSinceSave = 0;
+  #refusal: StoreObstacles['refusal'] = null;
+  #openError: string | null = null;
+  #saveError: string | null = null;
+
+  /** @param limit the number of series, which is rounded up to whole files */
+  constructor(storage: BlockStorage, limit: number = maxSeries, losses: Losses = new Losses()) {
+    this.losses = losses;
+    this.#storage = storage;
+    this.#maxFiles = Math.ceil(limit / slotsPerFile);
+    this.opened = this.#work = this.#openFiles();
+  }
+
+  get capacity(): number {
+    return this.#files.size * slotsPerFile;
+  }
+
+  get obstacles(): StoreObstacles {
+    return { refusal: this.#refusal, error: this.#saveError ?? this.#openError };
+  }
+
+  get series(): ReadonlySet<StoredSeries> {
+    return this.#all;
+  }
+
+  /**
+   * Adds one measurement.
+   * @param isComplete whether the values include all series, so that new series can get their slots
+   */
+  record(values: readonly RecordedValue[], isComplete: boolean, now: Now, gaps: MeasurementGaps = noGaps): void {
+    const { wallMs, monotonicMs } = now;
+    if (wallMs < earliestTimeMs) return;
+    this.#wallMs = wallMs;
+    const elapsedMs = Math.min(Math.max(1, monotonicMs - (this.#recordedAtMs ?? monotonicMs - 1_000)), minuteMs);
+    this.#recordedAtMs = monotonicMs;
+    // A measurement describes the time since the previous measurement.
+    const minute = Math.floor((wallMs - elapsedMs / 2) / minuteMs);
+    if (minute !== this.#minute && !this.#isFirstRowShort(monotonicMs)) this.#closeMinute(monotonicMs);
+    this.#minute = minute;
+    const surveyedSeconds = isComplete ? this.#survey(monotonicMs) : 0;
+    for (const file of this.#files.values()) file.advance(minute, elapsedMs / 1_000, surveyedSeconds);
+    if (isComplete) this.#noteGaps(gaps, surveyedSeconds, monotonicMs);
+    if (isComplete) this.#beginAdmissions();
+    for (const recorded of values) {
+      const series = this.#find(recorded, isComplete, monotonicMs);
+      if (series !== undefined) addValue(series, recorded, surveyedSeconds, monotonicMs);
+    }
+  }
+
+  #isFirstRowShort(nowMs: number): boolean {
+    return this.#files.get(0)?.isNew === true && nowMs - (this.#startedAtMs ?? nowMs) < minFirstRowMs;
+  }
+
+  #beginAdmissions(): void {
+    this.#waiting = [];
+    if (!this.#isAddingFile) this.#refusal = null;
+  }
+
+  /** Returns the time for which a complete measurement tells which series exist. */
+  #survey(nowMs: number): number {
+    const elapsedMs = Math.min(nowMs - (this.#surveyedAtMs ?? nowMs), minuteMs);
+    this.#surveyedAtMs = nowMs;
+    return elapsedMs / 1_000;
+  }
+
+  #noteGaps(
+    { unknown, cutMetrics, interruptedSources }: MeasurementGaps,
+    surveyedSeconds: number,
+    nowMs: number,
+  ): void {
+    for (const metric of cutMetrics) this.losses.noteCut(metric, this.#wallMs);
+    for (const source of interruptedSources) this.losses.noteInterruption(source, this.#minute * minuteMs);
+    const stored = unknown.flatMap(({ id, unit }) => this.#byKey.get(keyOf(id, unit)) ?? []);
+    this.#startedAtMs ??= nowMs;
+    const isStarting = nowMs - this.#startedAtMs < startupMs;
+    // The series that had values before a restart of the node have not ended, although their sources are not read yet.
+    const awaited = isStarting
+      ? [...this.#all].filter(({ latest, file, entry }) => latest === null && file.isRecent(entry))
+      : [];
+    for (const { file, entry } of new Set([...stored, ...awaited])) file.addPresence(entry, surveyedSeconds);
+  }
+
+  /** Calls `visit` with the values of each series. NaN stands for a step without a value. Rejects if a file cannot be read. */
+  async read(
+    wanted: readonly StoredSeries[],
+    range: StepRange,
+    statistic: Statistic,
+    visit: (series: StoredSeries, values: Float64Array, firstMeasuredStep: number) => void,
+    { isZeroWhenAbsent, unmeasured }: ReadOptions = {},
+  ): Promise<void> {
+    for (const [file, ofFile] of groupBy(wanted, (series) => series.file)) {
+      // A series may have lost its slot while an earlier file was read.
+      const present = ofFile.filter((series) => this.#all.has(series));
+      const totals = await file.read(
+        present.map(({ entry }) => entry),
+        range,
+        statistic,
+      );
+      present.forEach((series, i) => visit(series, totals.valuesOf(i, isZeroWhenAbsent), totals.firstMeasuredStep));
+      if (unmeasured !== undefined) totals.markUnmeasured(unmeasured, this.#wallMs, file === this.#files.get(0));
+    }
+  }
+
+  /** Saves everything, including the open minute. Never rejects. */
+  close(): Promise<void> {
+    this.#waiting = [];
+    for (const file of this.#files.values()) file.closeMinute();
+    return this.#save();
+  }
+
+  /** Resolves when no write is pending. */
+  async settled(): Promise<void> {
+    do await this.#work;
+    while (this.#isAddingFile);
+  }
+
+  #closeMinute(nowMs: number): void {
+    for (const { file, entry, latest } of this.#all)
+      if (latest !== null && latest.heldUntilMs > nowMs && !file.hasValueInMinute(entry))
+        file.add(entry, latest.value, 60);
+    for (const file of this.#files.values()) file.closeMinute();
+    if (this.#minute !== 0 && ++this.#minutesSinceSave >= minutesPerSave) void this.#save();
+  }
+
+  #save(): Promise<void> {
+    this.#minutesSinceSave = 0;
+    return (this.#work = this.#work.then(async () => {
+      let saveError: string | null = null;
+      for (const file of this.#files.values()) await file.save().catch((error: unknown) => (saveError = codeOf(error)));
+      this.#saveError = saveError;
+    }));
+  }
+
+  #find(recorded: RecordedValue, mayAdmit: boolean, nowMs: number): StoredSeries | undefined {
+    const cached = this.#byValue.get(recorded);
+    if (cached === null) return this.#refuse(recorded, this.#refusal ?? 'long-labels');
+    if (cached !== undefined && this.#all.has(cached)) return cached;
+    const { unit, isPrivate } = recorded;
+    if (isPrivate) return undefined;
+    const series = this.#byKey.get(keyOf(recorded.id, unit)) ?? (mayAdmit ? this.#admit(recorded, nowMs) : undefined);
+    if (series !== undefined) this.#byValue.set(recorded, series);
+    return series;
+  }
+
+  #admit(recorded: RecordedValue, nowMs: number): StoredSeries | undefined {
+    if (this.#isAddingFile) return void this.#waiting.push(recorded);
+    const refusal = this.#files.size < this.#maxFiles ? 'no-room' : 'limit';
+    if ((this.#refusedUntilMs.get(recorded.source) ?? 0) > nowMs) return this.#refuse(recorded, refusal);
+    const { name, attributes } = recorded.metric;
+    const isZeroWhenAbsent = addsUp(name, recorded.unit);
+    const source = storedSourceOf(recorded.source);
+    const definition: SeriesDefinition = { name, attributes, unit: recorded.unit, source, isZeroWhenAbsent };
+    if (encodeEntry({ ...definition, firstSequence: 0 }) === null) {
+      this.#byValue.set(recorded, null);
+      return this.#refuse(recorded, this.#refusal ?? 'long-labels');
+    }
+    for (const file of this.#files.values())
+      if (file.slots.includes(undefined)) return this.#assignFreeSlot(file, definition, nowMs);
+    if (this.#files.size < this.#maxFiles && nowMs >= this.#addFileAtMs) {
+      this.#isAddingFile = true;
+      this.#work = this.#work.then(() => this.#addFile(nowMs)).then(() => this.#admitWaiting(nowMs));
+      return void this.#waiting.push(recorded);
+    }
+    const replaced = this.#takeSlot(source);
+    if (replaced !== undefined)
+      return this.#register(replaced.file, replaced.file.assign(replaced.entry.slot, definition));
+    for (const [other, untilMs] of this.#refusedUntilMs) if (untilMs <= nowMs) this.#refusedUntilMs.delete(other);
+    this.#refusedUntilMs.set(recorded.source, nowMs + retryMs);
+    return this.#refuse(recorded, refusal);
+  }
+
+  /** The series with which a metric first appears in a new store existed before the node could read them. */
+  #assignFreeSlot(file: SeriesFile, definition: SeriesDefinition, nowMs: number): StoredSeries {
+    const entry = file.assign(file.slots.indexOf(undefined), definition);
+    const ageMs = nowMs - (this.#startedAtMs ?? nowMs);
+    if (ageMs < startupMs && file.isNew) {
+      const key = `${definition.source} ${definition.name}`;
+      const firstMs = this.#firstAdmissionsMs.get(key) ?? nowMs;
+      this.#firstAdmissionsMs.set(key, firstMs);
+      if (firstMs === nowMs) file.addPastPresence(entry);
+    }
+    return this.#register(file, entry);
+  }
+
+  /** Stores the values that have waited for a file at once, because a sum without them would be too low. */
+  #admitWaiting(nowMs: number): void {
+    for (const file of this.#files.values()) if (file.isNew) file.advance(this.#minute, 0.001, 0);
+    for (const recorded of this.#waiting.splice(0)) {
+      const series = this.#find(recorded, true, nowMs);
+      if (series !== undefined) addValue(series, recorded, 0, nowMs);
+    }
+  }
+
+  #refuse({ metric }: RecordedValue, refusal: StoreObstacles['refusal']): undefined {
+    this.#refusal = refusal;
+    this.losses.noteCut(metric.name, this.#wallMs);
+    return undefined;
+  }
+
+  /** Removes the series whose slot the source may take. */
+  #takeSlot(source: string): StoredSeries | undefined {
+    const occupants = [...this.#all].map((series) => {
+      const { entry, file } = series;
+      const idleMinutes = file.idleMinutesOf(entry);
+      return {
+        series,
+        source: entry.source,
+        idleMinutes,
+        ageMinutes: idleMinutes + entry.lastSequence - entry.firstSequence,
+      };
+    });
+    const series = chooseReplaced(occupants, source)?.series;
+    if (series === undefined) return undefined;
+    this.#all.delete(series);
+    const endedAtMs = this.#wallMs - series.file.idleMinutesOf(series.entry) * minuteMs;
+    this.losses.noteCut(series.entry.name, endedAtMs, 0);
+    const key = keyOf(series.id, series.entry.unit);
+    if (this.#byKey.get(key) === series) this.#byKey.delete(key);
+    return series;
+  }
+
+  #register(file: SeriesFile, entry: SlotSeries): StoredSeries {
+    const series: StoredSeries = { id: metricId(entry), entry, file, latest: null };
+    this.#all.add(series);
+    this.#byKey.set(keyOf(series.id, entry.unit), series);
+    return series;
+  }
+
+  async #openFiles(): Promise<void> {
+    for (let index = 0; index < this.#maxFiles; index++) await this.#openFile(index);
+    if (this.#files.size === 0) await this.#addFile(Number.NEGATIVE_INFINITY);
+    this.#isAddingFile = false;
+  }
+
+  async #openFile(index: number): Promise<'opened' | 'absent' | 'unreadable'> {
+    try {
+      const blocks = await this.#storage.open(`series-${index}`, fileBytes);
+      if (blocks === null) return 'absent';
+      const file = new SeriesFile(blocks);
+      await file.load();
+      this.#files.set(index, file);
+      for (const entry of file.slots) if (entry !== undefined) this.#register(file, entry);
+      return 'opened';
+    } catch (error) {
+      this.#openError = `series-${index}: ${codeOf(error)}`;
+      return 'unreadable';
+    }
+  }
+
+  /** Opens a file that could not be read before, or creates a file. */
+  async #addFile(nowMs: number): Promise<void> {
+    const before = this.#files.size;
+    this.#openError = null;
+    for (let index = 0; index < this.#maxFiles && this.#files.size === before; index++) {
+      if (this.#files.has(index) || (await this.#openFile(index)) !== 'absent') continue;
+      await this.#createFile(index).catch((error: unknown) => (this.#openError = codeOf(error)));
+      break;
+    }
+    if (this.#files.size === before) this.#addFileAtMs = nowMs + retryMs;
+    else this.#refusedUntilMs.clear();
+    this.#isAddingFile = false;
+  }
+
+  async #createFile(index: number): Promise<void> {
+    const usedBytes = this.#files.size * fileBytes;
+    if (usedBytes + fileBytes > maxDiskShare * (usedBytes + (await this.#storage.freeBytes()))) return;
+    this.#files.set(index, new SeriesFile(await this.#storage.create(`series-${index}`, fileBytes)));
+  }
+}
+
+function addValue(series: StoredSeries, recorded: RecordedValue, surveyedSeconds: number, nowMs: number): void {
+  const { value, seconds, metric } = recorded;
+  const { file, entry } = series;
+  file.add(entry, value, Math.min(seconds, 60));
+  // The rate of a counter also covers the time in which its source has left it out.
+  const coversGap = metric.type === 'counter' && surveyedSeconds > 0;
+  file.addPresence(entry, coversGap ? Math.max(surveyedSeconds, seconds) : surveyedSeconds);
+  series.latest ??= { value, heldUntilMs: 0 };
+  series.latest.value = value;
+  series.latest.heldUntilMs = seconds > rareSeconds.min && seconds < rareSeconds.max ? nowMs + 1_200 * seconds : 0;
+}
+
+function keyOf(id: string, unit: string): string {
+  return `${id} ${unit}`;
+}
+
+/** The message of an error has a path, which the list of gaps must not publish. */
+function codeOf(error: unknown): string {
+  return (error as { readonly code?: string }).code ?? 'an unknown error';
+}
