@@ -204,7 +204,8 @@ export default tseslint.config(
         {
           selector:
             'ObjectExpression > Property[key.name=/^(isQuiet|quietReasons)$/], AssignmentExpression[left.property.name=/^(isQuiet|quietReasons)$/]',
-          message: 'Name the reason why the finding sends no message, with quietIf or withQuietIf of core/quiet.ts.',
+          message:
+            'Name the reason why the finding sends no message, with quietIf or withQuietIf of core/findings/quiet.ts.',
         },
       ],
     },
@@ -213,7 +214,7 @@ export default tseslint.config(
     files: [
       'services/monitor/src/**/{record,findings}.ts',
       'services/monitor/src/{record-kind-list,record-kinds,status-findings}.ts',
-      'services/monitor/src/core/{finder,seed-list}.ts',
+      'services/monitor/src/core/findings/finder.ts',
       'services/monitor/src/records/{record-kind,history/*recap}.ts',
     ],
     rules: {

@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import * as commands from '../../services/cli/src/commands/index.js';
-import { alertNameOf } from '../../services/monitor/src/core/alert-name.js';
-import { findingKinds } from '../../services/monitor/src/core/finding-kinds.js';
+import { alertNameOf } from '../../services/monitor/src/alerting/notifications/alert-name.js';
+import { findingKinds } from '../../services/monitor/src/core/findings/finding-kinds.js';
 import { anchorsOf, documents, filesIn, root, skippedFolders, textOf } from './pages.js';
 import { alerts, gatewaySettings, metricNames, nodeSettings } from './tables.js';
 

@@ -1,6 +1,6 @@
 /** docs/reference/findings.md, from the table of causes. Alerts link to its headings. */
-import type { FindingKind, FaultClass } from '@starling/monitor/core/finding-kind';
-import { findingKinds } from '@starling/monitor/core/finding-kinds';
+import type { FindingKind, FaultClass } from '@starling/monitor/core/findings/finding-kind';
+import { findingKinds } from '@starling/monitor/core/findings/finding-kinds';
 import { page } from './markdown.js';
 
 const classTitles: Readonly<Record<FaultClass, string>> = {

@@ -25,7 +25,7 @@ function floorOf(file: string): number {
 /** Returns the rule that an import breaks, or null. */
 function brokenRuleOf(importer: string, imported: string): string | null {
   // Each feature declares its kinds of findings as data, and kind-lists.ts collects the kinds for the table of kinds.
-  if (importer === 'core/kind-lists.ts' && imported.endsWith('/kinds.js')) return null;
+  if (importer === 'core/findings/kind-lists.ts' && imported.endsWith('/kinds.js')) return null;
   if (floorOf(imported) > floorOf(importer)) return 'imports upwards';
   const features = [featureOf(importer), featureOf(imported)] as const;
   if (features.every((feature) => coreFeatures.includes(feature)))
@@ -43,7 +43,7 @@ it.each([
   ['host/jobs/node.ts', 'host/docker/node.js', 'imports another feature'],
   ['host/jobs/node.ts', 'record-kinds.js', 'imports upwards'],
   ['core/feature.ts', 'host/jobs/kinds.js', 'imports upwards'],
-  ['core/kind-lists.ts', 'host/jobs/node.js', 'imports upwards'],
+  ['core/findings/kind-lists.ts', 'host/jobs/node.js', 'imports upwards'],
   ['core/rules/node.ts', 'core/incidents/tracker.js', 'imports upwards'],
   ['records/fields.ts', 'core/feature.js', 'imports upwards'],
   ['platform/sustained.ts', 'records/fields.js', 'imports upwards'],

@@ -1,10 +1,10 @@
 /** Generates docs/reference/messages.txt, which has the messages of every kind of finding as a chat gets them. */
 import { describeAffected, type Finding } from '@starling/contract';
-import { findingKinds } from '@starling/monitor/core/finding-kinds';
+import { findingKinds } from '@starling/monitor/core/findings/finding-kinds';
 import { withFaultsOfMostMachines } from '../../services/monitor/src/core/causes/most-machines.js';
 import { Graph } from '../../services/monitor/src/core/causes/graph.js';
 import { withHarmsAndLeads } from '../../services/monitor/src/core/causes/leads.js';
-import { kindOf } from '../../services/monitor/src/core/finding-kinds.js';
+import { kindOf } from '../../services/monitor/src/core/findings/finding-kinds.js';
 import type { MessageItem, Notification } from '../../services/monitor/src/alerting/notifications/message.js';
 import { bodyLinesOf, present } from '../../services/monitor/src/alerting/notifications/presentation.js';
 import { exampleFindings } from './examples/index.js';

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
-import { alertNameOf } from '../../services/monitor/src/core/alert-name.js';
-import { findingKinds } from '../../services/monitor/src/core/finding-kinds.js';
+import { alertNameOf } from '../../services/monitor/src/alerting/notifications/alert-name.js';
+import { findingKinds } from '../../services/monitor/src/core/findings/finding-kinds.js';
 import { fleetDashboard } from './dashboards/fleet.js';
 import { internalsDashboard } from './dashboards/internals.js';
 

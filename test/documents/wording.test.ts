@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeAffected, describeTitle, type Finding, headlineOf, titleOf } from '@starling/contract';
-import { findingKinds } from '@starling/monitor/core/finding-kinds';
+import { findingKinds } from '@starling/monitor/core/findings/finding-kinds';
 import { describe, expect, it } from 'vitest';
 import { formatStatusOfTeam } from '../../services/cli/src/commands/status.js';
 import type { MessageItem } from '../../services/monitor/src/alerting/notifications/message.js';

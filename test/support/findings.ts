@@ -1,6 +1,6 @@
 import type { Finding } from '@starling/contract';
-import { kindOf } from '@starling/monitor/core/finding-kinds';
-import { completeFinding, type FindingDraft } from '@starling/monitor/core/finder';
+import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
+import { completeFinding, type FindingDraft } from '@starling/monitor/core/findings/finder';
 import { Graph } from '@starling/monitor/core/causes/graph';
 import { groupFindings } from '@starling/monitor/core/causes/grouping';
 

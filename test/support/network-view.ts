@@ -1,5 +1,5 @@
 /** A view of the network whose events, records and clock a test controls. */
-import { Findings } from '@starling/monitor/core/findings';
+import { Findings } from '@starling/monitor/core/findings/findings';
 import type { EngineEvent, NodeId } from '@starling/gossip';
 import { statusFinders } from '@starling/monitor/status-findings';
 import { FakeCore } from './fake-core.js';

@@ -1,6 +1,6 @@
 /** Reconstructs the findings of a past moment from the incident log. */
 import { type Finding, groupByEach, sortFindings } from '@starling/contract';
-import { finderViewOf, type NetworkSnapshot, withText } from './core/finder.js';
+import { finderViewOf, type NetworkSnapshot, withText } from './core/findings/finder.js';
 import { mergeLostPlaces } from './members/presence/lost-places.js';
 import { findingsOf } from './status-findings.js';
 import { endOf, type LoggedIncident } from './core/incidents/incident.js';

@@ -1,9 +1,9 @@
 /** Derives incidents from another node's published history, to cover the time in which this node was not running. */
 import { type Finding, incidentIdOf, type NodeStatus, printable } from '@starling/contract';
-import { isAbsence } from './core/finding-kinds.js';
+import { isAbsence } from './core/findings/finding-kinds.js';
 import { ruleOf } from './core/rules/overflow.js';
 import { type PublishedWithdrawal, withdrawalOf } from './core/rules/withdrawals.js';
-import { completeFinding, type FindingDraft } from './core/finder.js';
+import { completeFinding, type FindingDraft } from './core/findings/finder.js';
 import type { Incident } from '@starling/telemetry/history/format/recap';
 import {
   defaultShutdownGraceMs,

@@ -4,7 +4,7 @@
  */
 import type { Finding } from '@starling/contract';
 import { conditionFindings } from './core/rules/findings.js';
-import { type Finder, finderViewOf, type NetworkSnapshot, runFinders } from './core/finder.js';
+import { type Finder, finderViewOf, type NetworkSnapshot, runFinders } from './core/findings/finder.js';
 import { membershipFindings } from './members/presence/findings.js';
 
 export const statusFinders: readonly Finder[] = [membershipFindings, conditionFindings];

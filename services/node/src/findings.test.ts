@@ -1,7 +1,7 @@
 import { headlineOf } from '@starling/contract';
 import { type Condition, conditionsKind } from '@starling/telemetry/records/conditions';
-import type { Finder } from '@starling/monitor/core/finder';
-import type { Findings } from '@starling/monitor/core/findings';
+import type { Finder } from '@starling/monitor/core/findings/finder';
+import type { Findings } from '@starling/monitor/core/findings/findings';
 import { beforeEach, expect, it } from 'vitest';
 import {
   createView,

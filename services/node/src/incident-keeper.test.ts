@@ -1,5 +1,5 @@
 import { apiRoutes, type EventsResponse, type IncidentsResponse } from '@starling/contract';
-import type { FindingDraft } from '@starling/monitor/core/finder';
+import type { FindingDraft } from '@starling/monitor/core/findings/finder';
 import { expect, it } from 'vitest';
 import { contractError } from '../../../test/support/contract-check.js';
 import { createView, findingsOfView, other } from '../../../test/support/network-view.js';

@@ -1,4 +1,4 @@
-import type { RunningFeature } from '@starling/monitor/core/feature';
+import type { RunningFeature } from '@starling/monitor/core/feature/feature';
 import { expect, it, vi } from 'vitest';
 import { createView, findingsOfView, other, self } from '../../../test/support/network-view.js';
 import { MemoryDirectory, VirtualTime } from '../../telemetry/src/feature/virtual-time.fixture.js';

@@ -1,7 +1,7 @@
 /** Keeps an error in one feature from ending the node or hiding the findings of the others. */
-import type { FinderView, FindingDraft } from '@starling/monitor/core/finder';
-import type { FeatureContext, RunningFeature, Started } from '@starling/monitor/core/feature';
-import type { Needs } from '@starling/monitor/core/needs';
+import type { FinderView, FindingDraft } from '@starling/monitor/core/findings/finder';
+import type { FeatureContext, RunningFeature, Started } from '@starling/monitor/core/feature/feature';
+import type { Needs } from '@starling/monitor/core/feature/needs';
 import type { NodeId, Now } from '@starling/gossip';
 import { type Log, openState, type State, TaskGroup } from '@starling/runtime';
 

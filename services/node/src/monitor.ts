@@ -1,5 +1,5 @@
 /** The mode of a full node. Only this file and settings.ts import the monitor, and the node loads both on demand. */
-import { Findings } from '@starling/monitor/core/findings';
+import { Findings } from '@starling/monitor/core/findings/findings';
 import { openReceiverClient } from '@starling/monitor/alerting/notifications/receiver-client';
 import { openSystemProbes } from '@starling/monitor/platform/probes/system-probes';
 import { nodeFeatures } from '@starling/monitor/node-features';

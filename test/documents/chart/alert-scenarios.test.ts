@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { AsOf, Finding, NodeSummary } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { finderViewOf, runFinders } from '../../../services/monitor/src/core/finder.js';
+import { finderViewOf, runFinders } from '../../../services/monitor/src/core/findings/finder.js';
 import { meshFindings } from '../../../services/monitor/src/members/links/findings.js';
 import { mergeLostPlaces } from '../../../services/monitor/src/members/presence/lost-places.js';
 import type { SettledVerdict } from '../../../services/monitor/src/members/links/verdicts.js';
@@ -13,7 +13,7 @@ import { findingsOf } from '../../../services/monitor/src/status-findings.js';
 import { selectFindings } from '../../../services/node/src/metrics/finding-selection.js';
 import { machineExposition, networkExposition } from '../../../services/node/src/metrics/network-exposition.js';
 import { findingOf } from '../../support/findings.js';
-import { alertNameOf } from '../../../services/monitor/src/core/alert-name.js';
+import { alertNameOf } from '../../../services/monitor/src/alerting/notifications/alert-name.js';
 import { findObject, has, helmSkipReason, objects, root, run } from './helm.js';
 
 const skipReason = helmSkipReason || (has('promtool') ? '' : ' (skipped: no promtool on the PATH)');

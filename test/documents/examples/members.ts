@@ -7,7 +7,7 @@ import {
 } from '../../../services/monitor/src/alerting/silences/announcements.js';
 import { sightFindings } from '../../../services/monitor/src/alerting/gaps/findings.js';
 import { blindSpotsKind } from '../../../services/telemetry/src/records/blind-spots.js';
-import { type Finder, runFinders } from '../../../services/monitor/src/core/finder.js';
+import { type Finder, runFinders } from '../../../services/monitor/src/core/findings/finder.js';
 import { DoubtWatcher, policyFindings } from '../../../services/monitor/src/core/policy/findings.js';
 import { lossFindings } from '../../../services/monitor/src/core/policy/losses.js';
 import { readPolicy } from '../../../services/monitor/src/core/policy/policy.js';
@@ -28,7 +28,7 @@ import { withFailedRenewals } from '../../../services/monitor/src/members/presen
 import { ownExpiryFindings } from '../../../services/monitor/src/members/presence/own-expiry.js';
 import { rejectionFindings } from '../../../services/monitor/src/members/presence/rejections.js';
 import { crashLoopFindings } from '../../../services/monitor/src/members/restarts/findings.js';
-import { revokedFinding } from '../../../services/monitor/src/members/revocations/reporting.js';
+import { revokedFinding } from '../../../services/monitor/src/members/revocations/node.js';
 import { lostSendersKind } from '../../../services/monitor/src/alerting/notifications/lost-senders-record.js';
 import { notificationsKind } from '../../../services/monitor/src/records/notification-records.js';
 import { restartsKind } from '../../../services/telemetry/src/records/restarts.js';

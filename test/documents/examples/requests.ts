@@ -7,7 +7,7 @@ import {
   type Sign,
 } from '../../../services/monitor/src/records/request-counts.js';
 import { requestFindings } from '../../../services/monitor/src/traffic/requests/findings.js';
-import { withoutQuietReason } from '../../../services/monitor/src/core/quiet.js';
+import { withoutQuietReason } from '../../../services/monitor/src/core/findings/quiet.js';
 import { type Names, nowMs, published, sinceMs } from './scene.js';
 import { findIn } from './services.js';
 

@@ -1,7 +1,7 @@
 /** The examples of the default rules. The real monitor judges made-up readings, and the real finder words the result. */
 import type { Finding } from '@starling/contract';
-import { runFinders } from '../../../services/monitor/src/core/finder.js';
-import { findingKinds } from '../../../services/monitor/src/core/finding-kinds.js';
+import { runFinders } from '../../../services/monitor/src/core/findings/finder.js';
+import { findingKinds } from '../../../services/monitor/src/core/findings/finding-kinds.js';
 import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condition-monitor.js';
 import { conditionFactsKind, factsOf } from '../../../services/monitor/src/core/rules/facts.js';
 import { conditionFindings } from '../../../services/monitor/src/core/rules/findings.js';

@@ -3,7 +3,7 @@ import type { Finding } from '@starling/contract';
 import { subjectId } from '../../../services/monitor/src/core/causes/subject.js';
 import { withCommonFaults } from '../../../services/monitor/src/core/causes/everywhere.js';
 import { Graph } from '../../../services/monitor/src/core/causes/graph.js';
-import { type Finder, runFinders } from '../../../services/monitor/src/core/finder.js';
+import { type Finder, runFinders } from '../../../services/monitor/src/core/findings/finder.js';
 import { readPolicy } from '../../../services/monitor/src/core/policy/policy.js';
 import { goodQuality, type Quality } from '../../../services/monitor/src/core/verdicts/quality.js';
 import { containerFindings } from '../../../services/monitor/src/host/docker/faults.js';

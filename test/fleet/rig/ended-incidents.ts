@@ -1,7 +1,7 @@
 /** Watches the incident log of every node, and notes each ended incident whose title, members or times change. */
 import { type WholeIncident, wholeIncidentsOf } from '@starling/contract';
 import { describeIncident } from '@starling/monitor/core/incidents/incident';
-import type { Findings } from '@starling/monitor/core/findings';
+import type { Findings } from '@starling/monitor/core/findings/findings';
 import type { Fleet } from './fleet.js';
 
 /** An incident counts as ended once two looks in a row have found it closed and equal. */

@@ -9,7 +9,7 @@ import {
   incidentIdOf,
   type WorkloadsResponse,
 } from '@starling/contract';
-import { completeFinding } from '@starling/monitor/core/finder';
+import { completeFinding } from '@starling/monitor/core/findings/finder';
 import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
 import { notificationsKind } from '@starling/monitor/records/notification-records';
 import { toListedChange } from '../../../services/monitor/src/past/changes/change-types.js';

@@ -7,8 +7,8 @@ import type {
   ChecksResponse,
   RouteHandlers,
 } from '@starling/contract';
-import { type FinderView, finderViewOf } from '@starling/monitor/core/finder';
-import type { Findings } from '@starling/monitor/core/findings';
+import { type FinderView, finderViewOf } from '@starling/monitor/core/findings/finder';
+import type { Findings } from '@starling/monitor/core/findings/findings';
 import { fromHex } from '@starling/gossip';
 import { changeHandlers } from '../../../services/monitor/src/past/changes/handlers.js';
 import { withPrecedingChanges } from '../../../services/monitor/src/past/changes/preceding.js';
@@ -24,7 +24,7 @@ import { countExpected } from '../../../services/monitor/src/host/expectations/s
 import { coverageHandlers } from '../../../services/monitor/src/alerting/gaps/coverage.js';
 import type { RetireRequests } from '../../../services/monitor/src/host/expectations/retire-requests.js';
 import type { PolicyInForce } from '../../../services/monitor/src/core/policy/policy.js';
-import { contextOf } from '../../../services/monitor/src/core/context.fixture.js';
+import { contextOf } from '../../../services/monitor/src/core/feature/context.fixture.js';
 import { Deliveries } from '../../../services/monitor/src/alerting/notifications/deliveries.js';
 import { keyOf } from '../../../services/monitor/src/alerting/notifications/told-counts.js';
 import { listGraph } from '../../../services/monitor/src/core/causes/listing.js';

@@ -1,10 +1,10 @@
 /** The real feature of reports on a made-up node. The node stores nothing, and its messages leave after half a minute. */
 import { type CheckResult, type RouteHandlers, startMsOf } from '@starling/contract';
-import type { Findings } from '@starling/monitor/core/findings';
+import type { Findings } from '@starling/monitor/core/findings/findings';
 import { changesDuring } from '../../../services/monitor/src/past/changes/during.js';
 import { reportsFeature } from '../../../services/monitor/src/past/reports/node.js';
 import type { MadeUpView } from './made-up-view.js';
-import { contextOf } from '../../../services/monitor/src/core/context.fixture.js';
+import { contextOf } from '../../../services/monitor/src/core/feature/context.fixture.js';
 
 const messageDelayMs = 34_000;
 

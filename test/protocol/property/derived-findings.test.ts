@@ -4,12 +4,17 @@ import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { sightFindings } from '../../../services/monitor/src/alerting/gaps/findings.js';
 import { senderFindings } from '../../../services/monitor/src/alerting/notifications/findings.js';
-import { type Finder, type FinderView, finderViewOf, runFinders } from '../../../services/monitor/src/core/finder.js';
+import {
+  type Finder,
+  type FinderView,
+  finderViewOf,
+  runFinders,
+} from '../../../services/monitor/src/core/findings/finder.js';
 import { policyFindings } from '../../../services/monitor/src/core/policy/findings.js';
 import { lossFindings } from '../../../services/monitor/src/core/policy/losses.js';
 import { conditionFindings } from '../../../services/monitor/src/core/rules/findings.js';
 import { unmatchedRuleFindings } from '../../../services/monitor/src/core/rules/unmatched-rules.js';
-import { ViewTracker } from '../../../services/monitor/src/core/view-tracker.js';
+import { ViewTracker } from '../../../services/monitor/src/core/findings/view-tracker.js';
 import { containerFindings } from '../../../services/monitor/src/host/docker/faults.js';
 import { suspicionFindings } from '../../../services/monitor/src/host/expectations/evidence.js';
 import { resolverFindings } from '../../../services/monitor/src/host/expectations/resolver-health.js';

@@ -2,7 +2,7 @@
 import type { NodeStatus } from '@starling/contract';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { type FinderView, finderViewOf, runFinders } from '../../../services/monitor/src/core/finder.js';
+import { type FinderView, finderViewOf, runFinders } from '../../../services/monitor/src/core/findings/finder.js';
 import { agreedEntrances } from '../../../services/monitor/src/records/entrances/agreed.js';
 import { type Entrance, entrancesKind } from '../../../services/monitor/src/records/entrances/record.js';
 import type { RecordKind } from '../../../services/telemetry/src/records/record-kind.js';

@@ -1,7 +1,7 @@
 /** Random histories of releases, rollbacks and unrelated outages. The real observers follow a link, a container and a Deployment. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { isNeededForWayBack } from '../../../services/monitor/src/core/named-changes.js';
+import { isNeededForWayBack } from '../../../services/monitor/src/core/findings/named-changes.js';
 import { ContainerChanges } from '../../../services/monitor/src/past/changes/container-changes.js';
 import { MachineJournal } from '../../../services/monitor/src/past/changes/journal.js';
 import { describeSwap } from '../../../services/monitor/src/past/changes/link-changes.js';

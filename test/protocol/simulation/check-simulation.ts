@@ -13,7 +13,7 @@ import type { ProbeResult } from '../../../services/monitor/src/platform/probes/
 import { formatState, parseState } from '../../../services/telemetry/src/feature/state.js';
 import { reportCheck } from '../../../services/monitor/src/traffic/checks/report.js';
 import { type SavedVotes, votesFile } from '../../../services/monitor/src/traffic/checks/saved-votes.js';
-import { type FinderView, finderViewOf, runFinders } from '../../../services/monitor/src/core/finder.js';
+import { type FinderView, finderViewOf, runFinders } from '../../../services/monitor/src/core/findings/finder.js';
 import { validPolicy } from '../../../services/monitor/src/core/policy/policy.fixture.js';
 import { type PolicyInForce, ruleSetFor } from '../../../services/monitor/src/core/policy/policy.js';
 import { policyStatusKind } from '../../../services/monitor/src/core/policy/record.js';

@@ -10,7 +10,7 @@ import {
   LinkMonitor,
   ticksPerWindow,
 } from '../../../services/monitor/src/members/links/link-monitor.js';
-import type { Links } from '../../../services/monitor/src/core/links.js';
+import type { Links } from '../../../services/monitor/src/core/feature/links.js';
 import { type LinkReport, linksKind, noLinks } from '../../../services/monitor/src/members/links/record.js';
 import { mtuSuspicion } from '../../../services/monitor/src/members/links/size-check.js';
 import { type SettledVerdict, Verdicts } from '../../../services/monitor/src/members/links/verdicts.js';

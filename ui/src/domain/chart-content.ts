@@ -1,6 +1,6 @@
 /** What one chart of a machine draws: its lines, the median of the others, the limits of rules, and incidents as bands. */
 import { type Finding, isTimestamp, unixSecondsOf } from '@starling/contract';
-import { isAbsence } from '@starling/monitor/core/finding-kinds';
+import { isAbsence } from '@starling/monitor/core/findings/finding-kinds';
 import type { DatedIncident } from './logged-incidents.js';
 import { type Chart, explains, metricOf } from './machine-charts.js';
 import { type Series, timesOf, stepValueAt } from './series.js';

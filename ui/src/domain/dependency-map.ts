@@ -3,7 +3,7 @@
  * namespace. An incident marks boxes and arrows that exist anyway.
  */
 import { compareNames, factsOf, type Finding, groupBy, groupByIncident, isOnlyLead } from '@starling/contract';
-import { kindOf } from '@starling/monitor/core/finding-kinds';
+import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
 import { parseSubject } from '@starling/monitor/core/causes/subject';
 import type { Edge, ServiceGraph } from './service-graph.js';
 

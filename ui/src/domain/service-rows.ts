@@ -12,9 +12,9 @@ import {
   printable,
   type SiteSpan,
 } from '@starling/contract';
-import { kindOf } from '@starling/monitor/core/finding-kinds';
+import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
 import { parseSubject, subjectId } from '@starling/monitor/core/causes/subject';
-import { serviceOfRule } from '@starling/monitor/core/selected-series';
+import { serviceOfRule } from '@starling/monitor/past/common/selected-series';
 import { durationText, isCheckOf } from './check-rows.js';
 import { formatQuantity, formatSince } from './format.js';
 import type { DatedIncident } from './logged-incidents.js';

@@ -1,6 +1,6 @@
 /** The checks of the network, including the built-in checks of Kubernetes. */
 import type { ChecksResponse, Finding } from '@starling/contract';
-import { kindOf } from '@starling/monitor/core/finding-kinds';
+import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
 import { fetchChecks } from '../api/rest.js';
 import { useNetwork } from './network.js';
 import { usePage } from './page.js';

@@ -1,10 +1,10 @@
 import { happened, inState, type NodesResponse, type NodeSummary, type Peer } from '@starling/contract';
-import { completeFinding, type FindingDraft } from '@starling/monitor/core/finder';
+import { completeFinding, type FindingDraft } from '@starling/monitor/core/findings/finder';
 import { findingsOf } from '@starling/monitor/status-findings';
 import { Graph } from '@starling/monitor/core/causes/graph';
 import { groupFindings } from '@starling/monitor/core/causes/grouping';
-import { kindOf } from '@starling/monitor/core/finding-kinds';
-import { quietIf } from '@starling/monitor/core/quiet';
+import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
+import { quietIf } from '@starling/monitor/core/findings/quiet';
 import { expect, it } from 'vitest';
 import { formatStatusOfOne } from '../status-of-one.js';
 import { formatStatus, formatTcpPeers } from './status.js';

@@ -7,7 +7,7 @@ import {
   type WholeIncident,
   wholeIncidentsOf,
 } from '@starling/contract';
-import { kindOf } from '@starling/monitor/core/finding-kinds';
+import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
 import { describeIncident, endOf, findIncident, type LoggedIncident } from '@starling/monitor/core/incidents/incident';
 import type { Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from '../network-reader.js';

@@ -17,7 +17,7 @@ import {
 import { describeIncident } from '@starling/monitor/core/incidents/incident';
 import { headlineOfIncident } from '@starling/monitor/past/reports/headline';
 import { incidentLimits } from '@starling/monitor/core/incidents/incident-log';
-import { kindOf } from '@starling/monitor/core/finding-kinds';
+import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
 import type { Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from '../network-reader.js';
 import { findGaps, type Gap } from './data-gaps.js';

@@ -1,8 +1,8 @@
 /** What exists before all other parts of a node. */
-import type { ExceptionSwitch } from '@starling/monitor/core/exceptions';
+import type { ExceptionSwitch } from '@starling/monitor/core/findings/exceptions';
 import type { FeatureList } from '@starling/telemetry/feature/feature-list';
-import type { Findings } from '@starling/monitor/core/findings';
-import type { NodeServices } from '@starling/monitor/core/needs';
+import type { Findings } from '@starling/monitor/core/findings/findings';
+import type { NodeServices } from '@starling/monitor/core/feature/needs';
 import type { Platform } from './platform.js';
 import type { NodeResources } from './resources.js';
 

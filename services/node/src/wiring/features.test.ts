@@ -1,14 +1,14 @@
-import type { Feature, RunningFeature } from '@starling/monitor/core/feature';
+import type { Feature, RunningFeature } from '@starling/monitor/core/feature/feature';
 import type { NoSettings } from '@starling/telemetry/feature/feature';
 import { type FeatureList, listFeatures } from '@starling/telemetry/feature/feature-list';
-import type { Needs, NodeServices } from '@starling/monitor/core/needs';
+import type { Needs, NodeServices } from '@starling/monitor/core/feature/needs';
 import { encodeBundleReferences, kinds } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
 import { bundleOf, CoreRig, firstBundleOf, toyKey } from '../../../../test/support/core-rig.js';
 import { RevocationFilter } from '../../../network/src/certificates/revoked.js';
 import type { NodeBase } from './base.js';
 import { type FeatureDependencies, RunningFeatures } from './features.js';
-import { contextOf } from '../../../monitor/src/core/context.fixture.js';
+import { contextOf } from '../../../monitor/src/core/feature/context.fixture.js';
 
 const [relay, stolen] = [toyKey(1, 1), toyKey(1, 2)];
 

@@ -1,10 +1,10 @@
 /** Starts a list of features, and passes them what happens in the node. */
 import type { RouteHandlers } from '@starling/contract';
 import { recordKinds } from '@starling/monitor/record-kind-list';
-import type { FeatureContext, RunningFeature } from '@starling/monitor/core/feature';
+import type { FeatureContext, RunningFeature } from '@starling/monitor/core/feature/feature';
 import { FeatureStartError, type Reading } from '@starling/telemetry/feature/feature';
 import type { FeatureList, ListedFeature, ListOffers } from '@starling/telemetry/feature/feature-list';
-import type { NodeServices } from '@starling/monitor/core/needs';
+import type { NodeServices } from '@starling/monitor/core/feature/needs';
 import { RecordPublisher } from '@starling/telemetry/records/record-publisher';
 import { SeriesRecorder } from '@starling/telemetry/series/series-recorder';
 import type { EngineEvent, Now } from '@starling/gossip';

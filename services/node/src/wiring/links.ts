@@ -1,6 +1,6 @@
 /** Gives the features the measurements and probes of the transport. */
 import { performance } from 'node:perf_hooks';
-import type { Links } from '@starling/monitor/core/links';
+import type { Links } from '@starling/monitor/core/feature/links';
 import type { CertificateSource, Driver } from '@starling/network';
 import type { NodeBase } from './base.js';
 

@@ -1,6 +1,6 @@
 /** The settings, identity, clock and files from which the parts of a node are built. */
 import type { Machine } from '@starling/telemetry/machine/machine';
-import type { NodeServices } from '@starling/monitor/core/needs';
+import type { NodeServices } from '@starling/monitor/core/feature/needs';
 import type { Log } from '@starling/runtime';
 import type { MemberResources } from '@starling/network';
 import type { KubernetesApi } from '../kubernetes/kubernetes.js';

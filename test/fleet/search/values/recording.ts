@@ -4,9 +4,9 @@
  */
 import type { AsOf, Finding, NodeStatus } from '@starling/contract';
 import type { FeatureList, ListedFeature } from '@starling/telemetry/feature/feature-list';
-import type { Findings } from '@starling/monitor/core/findings';
-import type { Needs } from '@starling/monitor/core/needs';
-import type { RunningFeature } from '@starling/monitor/core/feature';
+import type { Findings } from '@starling/monitor/core/findings/findings';
+import type { Needs } from '@starling/monitor/core/feature/needs';
+import type { RunningFeature } from '@starling/monitor/core/feature/feature';
 import { nodeFeatures } from '@starling/monitor/node-features';
 import { withdrawalsKind } from '../../../../services/monitor/src/core/rules/withdrawals.js';
 import type { Graph } from '../../../../services/monitor/src/core/causes/graph.js';
@@ -16,7 +16,7 @@ import {
   parseSubject,
   type SubjectId,
 } from '../../../../services/monitor/src/core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../../../services/monitor/src/core/finder.js';
+import type { FinderView, FindingDraft } from '../../../../services/monitor/src/core/findings/finder.js';
 import type { RecordKind } from '../../../../services/telemetry/src/records/record-kind.js';
 import { workloadsKind } from '../../../../services/monitor/src/records/kubernetes/workloads-record.js';
 import { silencesKind } from '../../../../services/monitor/src/alerting/silences/record.js';

@@ -3,8 +3,8 @@
  * one sender, repeats no probe, and lacks the remarks of the stage `annotate`, so confirm a difference on the fleet.
  */
 import type { AsOf, Finding } from '@starling/contract';
-import type { ExceptionSwitch } from '@starling/monitor/core/exceptions';
-import { Findings } from '@starling/monitor/core/findings';
+import type { ExceptionSwitch } from '@starling/monitor/core/findings/exceptions';
+import { Findings } from '@starling/monitor/core/findings/findings';
 import { readSinks } from '@starling/monitor/alerting/notifications/addresses';
 import type { Now, ReplicatedEntry } from '@starling/gossip';
 import { StallMeter } from '@starling/runtime';
@@ -21,7 +21,7 @@ import type { Message } from '../../rig/fleet.js';
 import { epochMs } from '../../rig/time.js';
 import type { Run } from '../scenario.js';
 import type { Frame, Inputs } from './recording.js';
-import { contextOf } from '../../../../services/monitor/src/core/context.fixture.js';
+import { contextOf } from '../../../../services/monitor/src/core/feature/context.fixture.js';
 
 const tickMs = 1_000;
 /** Unchanged inputs are computed again after this time, because the grouping and the tracker also depend on the clock. */

@@ -8,7 +8,7 @@ import { objectionExceptions } from '../../../../services/monitor/src/core/cause
 import { spreadExceptions } from '../../../../services/monitor/src/core/causes/spread.js';
 import * as tracker from '../../../../services/monitor/src/core/incidents/exceptions.js';
 import * as notifier from '../../../../services/monitor/src/alerting/notifications/exceptions.js';
-import type { ExceptionSwitch, NamedException } from '../../../../services/monitor/src/core/exceptions.js';
+import type { ExceptionSwitch, NamedException } from '../../../../services/monitor/src/core/findings/exceptions.js';
 import { silenceExceptions } from '../../../../services/monitor/src/alerting/silences/exceptions.js';
 
 export const namedExceptions: readonly NamedException[] = [

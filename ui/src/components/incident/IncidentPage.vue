@@ -2,7 +2,7 @@
 /** The report of one incident. The node has built the report, and this page only presents it. */
 import { computed, ref } from 'vue';
 import { outcomeLabels } from '@starling/monitor/past/reports/markdown';
-import { ruleSeriesOf } from '@starling/monitor/core/selected-series';
+import { ruleSeriesOf } from '@starling/monitor/past/common/selected-series';
 import { formatCount, formatDateTime } from '../../domain/format.js';
 import { nameOf } from '../../domain/network-view.js';
 import { isOfProbes } from '../../domain/report-charts.js';

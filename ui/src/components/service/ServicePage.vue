@@ -2,7 +2,7 @@
 /** The page of one service: a check, a port, a unit, a container or a workload. The component is created anew for each. */
 import { computed } from 'vue';
 import { allWorkloadsOf, decodeUnit, type Finding, printable, titleOf } from '@starling/contract';
-import { serviceOfRule } from '@starling/monitor/core/selected-series';
+import { serviceOfRule } from '@starling/monitor/past/common/selected-series';
 import { isCheckOf } from '../../domain/check-rows.js';
 import { serviceNameOf } from '../../domain/service-graph.js';
 import { nameOf, selectorOfNode } from '../../domain/network-view.js';

@@ -13,9 +13,9 @@ import {
   viewOf,
 } from '../../../../../test/documents/examples/scene.js';
 import { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
-import { completeFinding } from '../../core/finder.js';
-import { findingKinds } from '../../core/finding-kinds.js';
-import { quietIf } from '../../core/quiet.js';
+import { completeFinding } from '../../core/findings/finder.js';
+import { findingKinds } from '../../core/findings/finding-kinds.js';
+import { quietIf } from '../../core/findings/quiet.js';
 import { type Entrance, entrancesKind } from '../../records/entrances/record.js';
 import { notificationsKind, receiversKind, senderKind } from '../../records/notification-records.js';
 import { workloadsKind } from '../../records/kubernetes/workloads-record.js';

@@ -14,8 +14,8 @@ import {
 } from '@starling/contract';
 import { type NodeId, runsMonitor } from '@starling/gossip/format';
 import { blindSpotsKind, coreSubjects, unprobedSubject } from '@starling/telemetry/records/blind-spots';
-import type { Needs } from '../../core/needs.js';
-import { currentViewOf, type FinderView } from '../../core/finder.js';
+import type { Needs } from '../../core/feature/needs.js';
+import { currentViewOf, type FinderView } from '../../core/findings/finder.js';
 import { outsideProbersOf } from '../../core/policy/outside-probers.js';
 import { containerStatesKind } from '../../records/container-states.js';
 import { agreedEntrances } from '../../records/entrances/agreed.js';

@@ -1,7 +1,7 @@
 /** Turns the losses of all nodes into warnings. */
 import { gapReasonOf, groupBy, listOf, placeOfGap } from '@starling/contract';
 import { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
-import type { FinderView, FindingDraft } from '../../core/finder.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
 import { entrancesKind } from '../../records/entrances/record.js';
 import { describeGaps, type Gap } from './gap.js';
 import { blindSpotGaps, siteGaps } from './sources.js';

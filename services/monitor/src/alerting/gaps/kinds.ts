@@ -1,5 +1,5 @@
 /** The finding that tells of a loss of sight. */
-import type { FindingKinds } from '../../core/finding-kind.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.js';
 
 export const coverageKinds: FindingKinds = {
   'no-longer-watched': {

@@ -11,8 +11,8 @@ import {
 import { type NodeId, modeLabel, runsMonitor } from '@starling/gossip/format';
 import { blindSpotsKind, coreSubjects } from '@starling/telemetry/records/blind-spots';
 import { isPresent, nodeById } from '@starling/telemetry/members/find-node';
-import type { FinderView } from '../../core/finder.js';
-import { kindOf } from '../../core/finding-kinds.js';
+import type { FinderView } from '../../core/findings/finder.js';
+import { kindOf } from '../../core/findings/finding-kinds.js';
 import { containerStatesKind } from '../../records/container-states.js';
 import { isInContainerText } from '../../records/earlier-texts.js';
 import { agreedEntrances } from '../../records/entrances/agreed.js';

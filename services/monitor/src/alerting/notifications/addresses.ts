@@ -1,6 +1,6 @@
 /** Parses the configured notification addresses. They often contain secrets, so error messages never quote them. */
 import type { Result } from '@starling/gossip';
-import type { NamedAddress } from '../../core/receiver-transport.js';
+import type { NamedAddress } from '../../core/feature/receiver-transport.js';
 import { receiverNamePattern } from '../../records/notification-records.js';
 import { isMailUrl } from './mail-address.js';
 import type { Receiver } from './receiver.js';

@@ -1,7 +1,7 @@
 /** Publishes what this node knows while it is behind a cut, and reads what other nodes have published (records/cut-record.ts). */
-import { currentViewOf, type FinderView } from '../../core/finder.js';
+import { currentViewOf, type FinderView } from '../../core/findings/finder.js';
 import type { Problem, Problems } from '../../core/incidents/problem.js';
-import type { Needs } from '../../core/needs.js';
+import type { Needs } from '../../core/feature/needs.js';
 import { cutKind, type LineState, type UnheardFault } from '../../records/cut-record.js';
 import { notificationsKind } from '../../records/notification-records.js';
 import { sideOf } from '../../records/side.js';

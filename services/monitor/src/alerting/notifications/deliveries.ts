@@ -1,7 +1,7 @@
 /** Works out who was notified about each finding, from what the notifying nodes publish about their sent messages. */
 import { type Finding, printable } from '@starling/contract';
 import { BoundedMap, type NodeId, toHex } from '@starling/gossip';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import type { Notified } from '../../records/notification-records.js';
 import type { ReceiptsRecord } from '../../records/receipts.js';
 import { receiverNameOf, sinkIdOf } from './addresses.js';

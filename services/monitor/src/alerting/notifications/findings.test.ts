@@ -1,6 +1,6 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { finderViewOf, runFinders } from '../../core/finder.js';
+import { finderViewOf, runFinders } from '../../core/findings/finder.js';
 import { notificationsKind } from '../../records/notification-records.js';
 import { senderFindings } from './findings.js';
 

@@ -6,7 +6,7 @@ import {
   isPartOfCause,
   namesOfAffected,
 } from '@starling/contract';
-import { kindOf } from '../../core/finding-kinds.js';
+import { kindOf } from '../../core/findings/finding-kinds.js';
 import { measuredValueOf, withWordsOf } from '../../core/incidents/incident.js';
 import type { Problem } from '../../core/incidents/problem.js';
 import type { IncidentSummary, MessageItem } from './message.js';

@@ -4,7 +4,7 @@ import type { SecureContext } from 'node:tls';
 import { DeliveryError } from './delivery-queue.js';
 import { excerptWithout } from './excerpt.js';
 import type { MailAddress } from './mail-address.js';
-import type { ReceiverRequest } from '../../core/receiver-transport.js';
+import type { ReceiverRequest } from '../../core/feature/receiver-transport.js';
 import {
   addressTimeoutMs,
   type TrustOptions,

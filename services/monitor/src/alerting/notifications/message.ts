@@ -20,7 +20,7 @@ import {
   rowsOfIncident,
   timeOf,
 } from '@starling/contract';
-import { isAbsence } from '../../core/finding-kinds.js';
+import { isAbsence } from '../../core/findings/finding-kinds.js';
 import type { Removal } from '../../core/incidents/problem.js';
 import { withdrawalTexts } from '../../core/rules/withdrawals.js';
 

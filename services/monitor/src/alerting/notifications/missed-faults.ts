@@ -4,7 +4,7 @@
  * a fault that is that brief causes no message.
  */
 import { type Finding, raisesAlert } from '@starling/contract';
-import { kindOf } from '../../core/finding-kinds.js';
+import { kindOf } from '../../core/findings/finding-kinds.js';
 import { type Problem, rootOf } from '../../core/incidents/problem.js';
 import { keyOf, type ToldCounts } from './told-counts.js';
 

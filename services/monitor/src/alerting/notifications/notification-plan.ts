@@ -7,8 +7,8 @@ import { type Finding, groupBy, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import { causeWaitMs } from '../../core/causes/grouping.js';
 import { type Problem, type Problems, rootOf } from '../../core/incidents/problem.js';
-import { isAbsence, isHarm, isLateness } from '../../core/finding-kinds.js';
-import { allExceptions, type ExceptionSwitch, holds } from '../../core/exceptions.js';
+import { isAbsence, isHarm, isLateness } from '../../core/findings/finding-kinds.js';
+import { allExceptions, type ExceptionSwitch, holds } from '../../core/findings/exceptions.js';
 import type { Receipt } from '../../records/receipts.js';
 import { receiverNameOf, sinkIdOf } from './addresses.js';
 import {

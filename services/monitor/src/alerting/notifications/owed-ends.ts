@@ -10,7 +10,7 @@
  * alert must be closed when the sender leaves the network.
  */
 import type { Finding } from '@starling/contract';
-import { completeFinding } from '../../core/finder.js';
+import { completeFinding } from '../../core/findings/finder.js';
 import type { ProblemEnd } from '../../core/incidents/problem.js';
 import { type WithdrawalReason, withdrawalTexts } from '../../core/rules/withdrawals.js';
 import { type EndedProblem, type Receipt, receiptLimits } from '../../records/receipts.js';

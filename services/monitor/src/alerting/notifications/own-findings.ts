@@ -2,7 +2,7 @@
 import { type Finding, inState } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { OwnNode } from '@starling/telemetry/feature/feature';
-import { completeFinding } from '../../core/finder.js';
+import { completeFinding } from '../../core/findings/finder.js';
 import type { Notification } from './message.js';
 
 export function ownAbsence({ id, name }: Pick<OwnNode, 'id' | 'name'>): Finding {

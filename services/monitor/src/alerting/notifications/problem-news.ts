@@ -3,10 +3,10 @@
  * about it. The message counters hold what people know, so every sender comes to the same result.
  */
 import { describeIncidentTitle, factsOf, type Finding, muteNameOf } from '@starling/contract';
-import { countsSiteOf } from '../../core/counted-sites.js';
+import { countsSiteOf } from '../common/counted-sites.js';
 import { type Problem, rootOf, type SavedProblem } from '../../core/incidents/problem.js';
-import { isHarm, isOutage, kindOf } from '../../core/finding-kinds.js';
-import { type ExceptionSwitch, holds } from '../../core/exceptions.js';
+import { isHarm, isOutage, kindOf } from '../../core/findings/finding-kinds.js';
+import { type ExceptionSwitch, holds } from '../../core/findings/exceptions.js';
 import { type Receipt, receiptCounterOf } from '../../records/receipts.js';
 import { sinkIdOf } from './addresses.js';
 import { confirmationIsNotWorse, guessedVictimIsNews, movedHarmIsNews, predictedHarmIsNoNews } from './exceptions.js';

@@ -9,7 +9,7 @@ import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/
 import { readSink } from './addresses.js';
 import { reaches } from './reach.js';
 import { openReceiverClient } from './receiver-client.js';
-import { contextOf } from '../../core/context.fixture.js';
+import { contextOf } from '../../core/feature/context.fixture.js';
 
 it('a greylisted recipient gets the mail later, and the other recipients get it once', async () => {
   let rejections = 2;

@@ -19,7 +19,7 @@ import type {
   ReceiverContext,
   ReceiverRequest,
   ReceiverTransport,
-} from '../../core/receiver-transport.js';
+} from '../../core/feature/receiver-transport.js';
 
 /** The pauses between the attempts for a deferred recipient. Greylisting usually lasts 1 to 15 minutes. */
 const mailRetriesMs = [0.5, 1, 2, 4, 8, 15, 30, 60, 120].map((minutes) => minutes * 60_000);

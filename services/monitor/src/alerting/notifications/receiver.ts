@@ -1,5 +1,5 @@
 /** The interface for a type of notification service, such as Slack. Each type has a file in `receivers/`. */
-import type { ChatMoves, ReceiverRequest } from '../../core/receiver-transport.js';
+import type { ChatMoves, ReceiverRequest } from '../../core/feature/receiver-transport.js';
 import type { Notification, MessageContext } from './message.js';
 
 export interface Receiver {

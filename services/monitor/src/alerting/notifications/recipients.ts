@@ -1,6 +1,6 @@
 /** Decides which destination gets which announcement. */
 import type { Finding } from '@starling/contract';
-import { kindOf } from '../../core/finding-kinds.js';
+import { kindOf } from '../../core/findings/finding-kinds.js';
 import type { PublishedSink } from '../../records/receipts.js';
 import { receiverNameOf, receivers, type SinkIdentity } from './addresses.js';
 import { failureRule } from './broken-line.js';

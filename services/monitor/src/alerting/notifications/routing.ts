@@ -11,8 +11,8 @@ import {
 import { isOwnerSelected, selectsOwners } from '../../core/policy/owner-selector.js';
 import { describeRoute, type Route } from '../../core/policy/sections/routes.js';
 import { isSelected } from '../../core/policy/selector.js';
-import { kindOf } from '../../core/finding-kinds.js';
-import type { Needs } from '../../core/needs.js';
+import { kindOf } from '../../core/findings/finding-kinds.js';
+import type { Needs } from '../../core/feature/needs.js';
 import { receiversKind } from '../../records/notification-records.js';
 import type { MessageItem, Notification } from './message.js';
 

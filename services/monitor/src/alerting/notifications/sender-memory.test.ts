@@ -1,7 +1,7 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { ephemeralKind } from '@starling/telemetry/members/ephemeral/record';
-import { finderViewOf } from '../../core/finder.js';
+import { finderViewOf } from '../../core/findings/finder.js';
 import { notificationsKind, receiversKind } from '../../records/notification-records.js';
 import { noLosses } from './lost-senders-record.js';
 import { SenderMemory } from './sender-memory.js';

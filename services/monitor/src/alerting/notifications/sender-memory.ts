@@ -8,8 +8,8 @@
  */
 import { isExpected, minuteMs, type NodeStatus } from '@starling/contract';
 import { mayVanish } from '@starling/telemetry/members/ephemeral/record';
-import type { FeatureContext, RunningFeature } from '../../core/feature.js';
-import { currentViewOf, type FinderView } from '../../core/finder.js';
+import type { FeatureContext, RunningFeature } from '../../core/feature/feature.js';
+import { currentViewOf, type FinderView } from '../../core/findings/finder.js';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { notificationsKind, receiversKind } from '../../records/notification-records.js';
 import { type Loss, type Losses, lostSendersKind, maxLosses, noLosses } from './lost-senders-record.js';

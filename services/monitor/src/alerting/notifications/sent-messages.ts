@@ -4,7 +4,7 @@
  */
 import type { Finding } from '@starling/contract';
 import { BoundedMap, toHex } from '@starling/gossip';
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import { notificationsKind } from '../../records/notification-records.js';
 import { type Counter, keyOf, maxProblems } from './told-counts.js';
 

@@ -3,7 +3,7 @@
  * messages.
  */
 import { type Finding, raisesAlert } from '@starling/contract';
-import { isHarm } from '../../core/finding-kinds.js';
+import { isHarm } from '../../core/findings/finding-kinds.js';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import type { Receipt } from '../../records/receipts.js';
 import type { QueuedItem } from './delivery-queue.js';

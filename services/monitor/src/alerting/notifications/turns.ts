@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { NodeId } from '@starling/gossip';
-import { kindOf } from '../../core/finding-kinds.js';
+import { kindOf } from '../../core/findings/finding-kinds.js';
 import type { SenderState } from '../../records/notification-records.js';
 
 /** The time that a node gets to send a notification, before the next node in line sends it instead. */

@@ -1,7 +1,7 @@
 import { describeFinding, type NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
-import { finderViewOf, type NetworkSnapshot } from '../../core/finder.js';
+import { finderViewOf, type NetworkSnapshot } from '../../core/findings/finder.js';
 import type { Problem } from '../../core/incidents/problem.js';
 import type { UnheardFault } from '../../records/cut-record.js';
 import { keyOf, ToldCounts } from './told-counts.js';

@@ -4,9 +4,9 @@
  * (missed-faults.ts), and sends "Began and ended".
  */
 import { describePredicate, factsOf, type Finding, groupBy, incidentIdOf } from '@starling/contract';
-import { completeFinding, type FinderView } from '../../core/finder.js';
+import { completeFinding, type FinderView } from '../../core/findings/finder.js';
 import { type Problem, rootOf } from '../../core/incidents/problem.js';
-import type { FindingResults } from '../../core/needs.js';
+import type { FindingResults } from '../../core/feature/needs.js';
 import type { PolicyInForce } from '../../core/policy/policy.js';
 import { isSelected } from '../../core/policy/selector.js';
 import { cutKind, maxUnheardFaults, type UnheardFault } from '../../records/cut-record.js';

@@ -16,9 +16,9 @@ import {
 } from '@starling/contract';
 import type { EntryDraft, ReplicatedEntry } from '@starling/gossip/format';
 import { incidentLabelOf } from '../../core/incidents/problem.js';
-import type { Needs } from '../../core/needs.js';
-import { finderViewOf } from '../../core/finder.js';
-import { isHarm, kindOf } from '../../core/finding-kinds.js';
+import type { Needs } from '../../core/feature/needs.js';
+import { finderViewOf } from '../../core/findings/finder.js';
+import { isHarm, kindOf } from '../../core/findings/finding-kinds.js';
 import {
   type Acknowledgement,
   decodeAcknowledgement,

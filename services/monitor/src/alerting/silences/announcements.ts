@@ -14,11 +14,11 @@ import {
   type Silence,
   timeOf,
 } from '@starling/contract';
-import type { FindingDraft } from '../../core/finder.js';
+import type { FindingDraft } from '../../core/findings/finder.js';
 import { isOwnerSelected, ownerSelectorOf } from '../../core/policy/owner-selector.js';
 import { describeSelector } from '../../core/policy/selector.js';
 import { announcementCause, muteAnnouncementCause, selectsNode } from './findings.js';
-import { quietIf } from '../../core/quiet.js';
+import { quietIf } from '../../core/findings/quiet.js';
 
 /** An announcement can cause a notification only for this long. Afterwards the finding is only displayed. */
 const alertingMs = 120_000;

@@ -1,6 +1,6 @@
 /** Tells the watchers of a Kubernetes cluster which labels of namespaces and workloads the silences need. */
 import { labelKeysOf, ownerSelectorOf } from '../../core/policy/owner-selector.js';
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import { decodeSilence, silencesKind } from './record.js';
 
 export function silencedLabelKeys({ network }: Pick<FeatureContext, 'network'>): string[] {

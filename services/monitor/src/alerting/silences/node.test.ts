@@ -2,10 +2,10 @@ import type { ApiClient, Finding, NodeStatus, RouteHandlers } from '@starling/co
 import type { ReplicatedEntry } from '@starling/gossip/format';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
-import { contextOf, unused } from '../../core/context.fixture.js';
-import { allExceptions } from '../../core/exceptions.js';
+import { contextOf, unused } from '../../core/feature/context.fixture.js';
+import { allExceptions } from '../../core/findings/exceptions.js';
 import type { PolicyInForce } from '../../core/policy/policy.js';
-import { finderViewOf } from '../../core/finder.js';
+import { finderViewOf } from '../../core/findings/finder.js';
 import { notificationsKind } from '../../records/notification-records.js';
 import { createSigner, hourMs } from '../../../../telemetry/src/replicated/replicated.fixture.js';
 import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';

@@ -19,11 +19,11 @@ import { ProblemError, type RouteHandlers, type Silence, type SilencesResponse }
 import type { EntryDraft } from '@starling/gossip/format';
 import type { Replica } from '@starling/network/replicated';
 import { readBoolean, setting } from '@starling/runtime';
-import { findingKinds } from '../../core/finding-kinds.js';
+import { findingKinds } from '../../core/findings/finding-kinds.js';
 import { rulesKind } from '../../core/rules/rules-record.js';
-import type { Feature, FeatureContext } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
-import { currentViewOf, type Finder } from '../../core/finder.js';
+import type { Feature, FeatureContext } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
+import { currentViewOf, type Finder } from '../../core/findings/finder.js';
 import { agreedEntrances } from '../../records/entrances/agreed.js';
 import { allFormerNamesOf } from '../../records/entrances/former-names.js';
 import { majorityClockOf, replicateMemberEntries } from '@starling/telemetry/replicated/member-entries';

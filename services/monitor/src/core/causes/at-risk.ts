@@ -2,7 +2,7 @@
  * Names the checks that a new fault is about to take down. A lost machine is known within seconds, and a check needs longer
  * to fail. The first message therefore names these checks, and their failure needs no second message.
  */
-import { type Exception, type ExceptionSwitch, holds } from '../exceptions.js';
+import { type Exception, type ExceptionSwitch, holds } from '../findings/exceptions.js';
 import type { Blames } from './blame.js';
 import { doubtOf, doubts, letsRequestsThrough, type Link } from './evidence.js';
 import { type Fault, type GroupingContext, isFullDisk, isStoppedOnRequest, isSuspicion } from './fault.js';

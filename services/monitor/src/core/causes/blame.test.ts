@@ -1,7 +1,7 @@
 /** The choice between several faults that could each explain a victim. */
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { kindOf } from '../finding-kinds.js';
+import { kindOf } from '../findings/finding-kinds.js';
 import { blame } from './blame.js';
 import type { Graph } from './graph.js';
 import { findingAbout, graphOf } from './graph.fixture.js';

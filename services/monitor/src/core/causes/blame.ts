@@ -6,8 +6,8 @@
  * least doubt, two unrelated faults stay apart even if they have a victim in common.
  */
 import type { Finding } from '@starling/contract';
-import type { KindOf } from '../finding-kind.js';
-import { allExceptions, type Exception, type ExceptionSwitch, holds } from '../exceptions.js';
+import type { KindOf } from '../findings/finding-kind.js';
+import { allExceptions, type Exception, type ExceptionSwitch, holds } from '../findings/exceptions.js';
 import { compareLeads, explanationsFromBeside } from './beside.js';
 import { faultsWithLateEvidence } from './broad-faults.js';
 import { type Blame, datingLagOf, harmDeadlineOf, hasKilled } from './evidence.js';

@@ -1,7 +1,7 @@
 /** The findings, edges and graphs that the tests of the rules share. */
 import type { Finding } from '@starling/contract';
-import { kindOf } from '../finding-kinds.js';
-import type { FindingDraft } from '../finder.js';
+import { kindOf } from '../findings/finding-kinds.js';
+import type { FindingDraft } from '../findings/finder.js';
 import { type Fault, faultsOf, noHistory } from './fault.js';
 import type { Graph } from './graph.js';
 import { findingAbout, graphOf, startMs } from './graph.fixture.js';

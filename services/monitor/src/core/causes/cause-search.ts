@@ -4,7 +4,7 @@
  */
 import type { Finding } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { KindOf } from '../finding-kind.js';
+import type { KindOf } from '../findings/finding-kind.js';
 import type { Graph } from './graph.js';
 import { parseSubject, type Subject } from './subject.js';
 

@@ -1,8 +1,8 @@
 /** The two ways in which the same fault of many machines becomes one finding. */
 import type { Finding, NodeStatus } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { finderViewOf } from '../finder.js';
-import { kindOf } from '../finding-kinds.js';
+import { finderViewOf } from '../findings/finder.js';
+import { kindOf } from '../findings/finding-kinds.js';
 import { closed, down, quiet, undated } from './cases.fixture.js';
 import { withCommonFaults } from './everywhere.js';
 import { findingAbout, startMs } from './graph.fixture.js';

@@ -1,6 +1,6 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { finderViewOf } from '../finder.js';
+import { finderViewOf } from '../findings/finder.js';
 import { type Policy, readPolicy } from '../policy/policy.js';
 import { declaredPart } from './declared.js';
 import { parseSubject } from './subject.js';

@@ -1,6 +1,6 @@
 /** The edges that the policy declares with `needs`. */
 import type { NodeStatus } from '@starling/contract';
-import type { FinderView } from '../finder.js';
+import type { FinderView } from '../findings/finder.js';
 import type { DeclaredNeed } from '../policy/needs.js';
 import type { Policy } from '../policy/policy.js';
 import { isSelected } from '../policy/selector.js';

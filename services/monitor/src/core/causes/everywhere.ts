@@ -1,8 +1,8 @@
 /** Adds one finding for a fault that most machines report. The findings of the single machines become its victims. */
 import { type Finding, startMsOf } from '@starling/contract';
-import { kindOf } from '../finding-kinds.js';
-import { completeFinding, type FinderView } from '../finder.js';
-import { findCommonFault, type MachineFault } from '../common-fault.js';
+import { kindOf } from '../findings/finding-kinds.js';
+import { completeFinding, type FinderView } from '../findings/finder.js';
+import { findCommonFault, type MachineFault } from '../findings/common-fault.js';
 import { subjectId } from './subject.js';
 
 export function withCommonFaults(findings: readonly Finding[], view: FinderView): readonly Finding[] {

@@ -1,7 +1,7 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { allExceptions } from '../exceptions.js';
-import { kindOf } from '../finding-kinds.js';
+import { allExceptions } from '../findings/exceptions.js';
+import { kindOf } from '../findings/finding-kinds.js';
 import { closed, database, down, faultOf, minutes, undated, withoutSubject } from './cases.fixture.js';
 import {
   datingLagOf,

@@ -3,8 +3,8 @@
  * since the fault began, or since an edge that leads to the fault began to fail.
  */
 import type { Finding } from '@starling/contract';
-import type { KindOf } from '../finding-kind.js';
-import { type Exception, holds } from '../exceptions.js';
+import type { KindOf } from '../findings/finding-kind.js';
+import { type Exception, holds } from '../findings/exceptions.js';
 import { type Fault, faultsOf, type GroupingContext, isDated, isFullDisk, stoppedSubjectsIn } from './fault.js';
 import type { Need, SubjectId } from './subject.js';
 

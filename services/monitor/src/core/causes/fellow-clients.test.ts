@@ -1,6 +1,6 @@
 import type { Finding } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { kindOf } from '../finding-kinds.js';
+import { kindOf } from '../findings/finding-kinds.js';
 import { group, learned, quiet } from './cases.fixture.js';
 import { findingAbout, graphOf } from './graph.fixture.js';
 import { Graph } from './graph.js';

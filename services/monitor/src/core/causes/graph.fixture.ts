@@ -1,6 +1,6 @@
 /** Builds findings and graphs from short descriptions. Each test node's id is its name. */
 import type { Finding, NodeStatus } from '@starling/contract';
-import { completeFinding, type FindingDraft } from '../finder.js';
+import { completeFinding, type FindingDraft } from '../findings/finder.js';
 import { Graph } from './graph.js';
 import { type Need, parseSubject, type SubjectId } from './subject.js';
 

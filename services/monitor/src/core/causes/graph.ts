@@ -1,7 +1,7 @@
 /** Joins the parts of the graph that the features contribute. Edges are computed on demand, and only once. */
 import { joinsOneService, placesOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from '../finder.js';
+import type { FinderView } from '../findings/finder.js';
 import { nodeById } from '@starling/telemetry/members/find-node';
 import {
   type GraphPart,

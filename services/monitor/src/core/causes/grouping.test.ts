@@ -1,8 +1,8 @@
 import { describeAffected, type Finding, groupByIncident, type NodeStatus } from '@starling/contract';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
-import { finderViewOf } from '../finder.js';
-import { kindOf } from '../finding-kinds.js';
+import { finderViewOf } from '../findings/finder.js';
+import { kindOf } from '../findings/finding-kinds.js';
 import { CauseSearch } from './cause-search.js';
 import { withCommonFaults } from './everywhere.js';
 import { findingAbout, graphOf, startMs } from './graph.fixture.js';

@@ -7,8 +7,8 @@
  */
 import { type Finding, groupBy } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { KindOf } from '../finding-kind.js';
-import { allExceptions, type Exception, holds } from '../exceptions.js';
+import type { KindOf } from '../findings/finding-kind.js';
+import { allExceptions, type Exception, holds } from '../findings/exceptions.js';
 import { checksAtRisk, disksAwaitingProbes } from './at-risk.js';
 import { type Blames, findCauses } from './blame.js';
 import { type Blame, certainties, doubts } from './evidence.js';
@@ -28,7 +28,7 @@ import type { Graph } from './graph.js';
 import { harmlessAttemptsIn, withAnnouncedAbsences, withServedClients } from './harm.js';
 import { type GroupedFinding, otherFaultsOf } from './other-faults.js';
 import type { SubjectId } from './subject.js';
-import { withQuietIf } from '../quiet.js';
+import { withQuietIf } from '../findings/quiet.js';
 
 /** The first message about an incident with `awaitsCause` waits at most this long for evidence of a cause or of harm. */
 export const causeWaitMs = 15_000;

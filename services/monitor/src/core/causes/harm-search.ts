@@ -3,8 +3,8 @@
  * does no harm, so that the fault cannot take the blame for the next outage.
  */
 import type { Finding } from '@starling/contract';
-import type { KindOf } from '../finding-kind.js';
-import { allExceptions, type ExceptionSwitch } from '../exceptions.js';
+import type { KindOf } from '../findings/finding-kind.js';
+import { allExceptions, type ExceptionSwitch } from '../findings/exceptions.js';
 import { doubtOf, harmDeadlineOf } from './evidence.js';
 import { faultsOf, isDated } from './fault.js';
 import type { Graph } from './graph.js';

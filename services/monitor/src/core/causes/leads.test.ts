@@ -7,7 +7,7 @@ import {
   type Lead,
 } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { completeFinding } from '../finder.js';
+import { completeFinding } from '../findings/finder.js';
 import { graphOf } from './graph.fixture.js';
 import { withHarmsAndLeads } from './leads.js';
 

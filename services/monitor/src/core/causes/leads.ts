@@ -16,7 +16,7 @@ import {
   maxLeadsInMessage,
   raisesAlert,
 } from '@starling/contract';
-import { isHarm, isOutage, kindOf } from '../finding-kinds.js';
+import { isHarm, isOutage, kindOf } from '../findings/finding-kinds.js';
 import { portFaultOf } from '../../records/earlier-texts.js';
 import type { Graph } from './graph.js';
 

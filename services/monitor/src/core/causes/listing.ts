@@ -1,8 +1,8 @@
 /** Lists the graph for the API. */
 import { describeSubject, type Finding, type GraphResponse, groupByEach, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { kindOf } from '../finding-kinds.js';
-import type { FinderView } from '../finder.js';
+import { kindOf } from '../findings/finding-kinds.js';
+import type { FinderView } from '../findings/finder.js';
 import type { Graph } from './graph.js';
 import { parseSubject, type SubjectId, subjectId, type SubjectType } from './subject.js';
 

@@ -5,9 +5,9 @@
  *     most machines have a failed systemd unit (4 of 5): for example, shop on web-1 failed (exit code 1)
  */
 import { describeFinding, describeTitle, type Finding, groupBy, startMsOf } from '@starling/contract';
-import type { KindOf } from '../finding-kind.js';
-import { completeFinding } from '../finder.js';
-import { togetherMs } from '../began-together.js';
+import type { KindOf } from '../findings/finding-kind.js';
+import { completeFinding } from '../findings/finder.js';
+import { togetherMs } from '../findings/began-together.js';
 import type { GroupedFinding, Mentions } from './other-faults.js';
 
 export interface MostMachinesOptions {

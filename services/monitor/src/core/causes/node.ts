@@ -12,10 +12,10 @@
  * The node calls the grouping itself. This feature adds the declared edges and the faults of most machines, and serves the
  * graph.
  */
-import type { Feature } from '../feature.js';
+import type { Feature } from '../feature/feature.js';
 import type { NoSettings } from '@starling/telemetry/feature/feature';
-import type { Needs } from '../needs.js';
-import { finderViewOf } from '../finder.js';
+import type { Needs } from '../feature/needs.js';
+import { finderViewOf } from '../findings/finder.js';
 import { findNode } from '@starling/telemetry/members/find-node';
 import { declaredPart } from './declared.js';
 import { withCommonFaults } from './everywhere.js';

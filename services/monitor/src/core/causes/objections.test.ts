@@ -1,8 +1,8 @@
 /** The limits of each objection, and of the way of a fault through the graph. */
 import type { Finding } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { allExceptions } from '../exceptions.js';
-import { kindOf } from '../finding-kinds.js';
+import { allExceptions } from '../findings/exceptions.js';
+import { kindOf } from '../findings/finding-kinds.js';
 import { blame } from './blame.js';
 import {
   causeOfFirst,

@@ -2,8 +2,8 @@
  * The reasons for which a fault does not explain a victim, although the graph leads from the victim to the fault. The
  * principles always apply. Each exception can be switched off, so that the search can measure its value.
  */
-import { isOutage } from '../finding-kinds.js';
-import { type Exception, findException, holds } from '../exceptions.js';
+import { isOutage } from '../findings/finding-kinds.js';
+import { type Exception, findException, holds } from '../findings/exceptions.js';
 import { canDoHarm, isBroad, isWitnessed } from './broad-faults.js';
 import { datingLagOf, datingLags, latestStartOf, letsRequestsThrough, type Link } from './evidence.js';
 import { type Fault, type GroupingContext, isDated, isFullDisk, isPlanned, isStoppedOnRequest } from './fault.js';

@@ -1,7 +1,7 @@
 /** What the grouping does with a finding once its cause is known: it mutes, lowers, delays or hides the finding. */
 import type { Finding } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { kindOf } from '../finding-kinds.js';
+import { kindOf } from '../findings/finding-kinds.js';
 import {
   causeOfFirst,
   closed,

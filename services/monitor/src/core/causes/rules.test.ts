@@ -1,7 +1,7 @@
 /** The rules of causes and severities, each with the case that it exists for. */
 import type { Finding } from '@starling/contract';
 import { describe, expect, it, vi } from 'vitest';
-import { kindOf } from '../finding-kinds.js';
+import { kindOf } from '../findings/finding-kinds.js';
 import {
   balanced,
   causeOfFirst,

@@ -1,7 +1,7 @@
 /** The searches that a new finding starts: for its cause below, and for its harm above. */
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { kindOf } from '../finding-kinds.js';
+import { kindOf } from '../findings/finding-kinds.js';
 import { closed, database, down, minutes, shopWith, undated } from './cases.fixture.js';
 import { CauseSearch } from './cause-search.js';
 import { findingAbout } from './graph.fixture.js';

@@ -1,7 +1,7 @@
 /** The evidence that a fault collects on its way to the check of the shop. */
 import type { Finding } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { allExceptions } from '../exceptions.js';
+import { allExceptions } from '../findings/exceptions.js';
 import { closed, database, failing, faultOf, learned, minutes } from './cases.fixture.js';
 import { doubts, type Link } from './evidence.js';
 import { noHistory } from './fault.js';

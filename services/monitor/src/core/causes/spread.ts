@@ -3,7 +3,7 @@
  * subject holds a bounded number of faults, so the cost is linear in the number of edges, and a cycle cannot keep a fault
  * spreading.
  */
-import { type Exception, type ExceptionSwitch, holds } from '../exceptions.js';
+import { type Exception, type ExceptionSwitch, holds } from '../findings/exceptions.js';
 import { sharedServiceTypes } from './broad-faults.js';
 import { doubtOf, doubts, harmDeadlineOf, harmDelays, isFailing, type Link } from './evidence.js';
 import { type Fault, type GroupingContext, isDated, stoppedSubjectsIn } from './fault.js';

@@ -1,7 +1,7 @@
 /** Converts the start and the end of an incident to events for the timeline. */
 import { describeEnd, type TimelineEvent } from '@starling/contract';
-import { kindOf, isAbsence } from '../finding-kinds.js';
-import { withText } from '../finder.js';
+import { kindOf, isAbsence } from '../findings/finding-kinds.js';
+import { withText } from '../findings/finder.js';
 import type { LoggedIncident } from './incident.js';
 
 /**

@@ -3,8 +3,8 @@
  * a new cause takes the id of the older incident.
  */
 import { factsOf, type Finding, isPartOfCause } from '@starling/contract';
-import { isLateness, kindOf } from '../finding-kinds.js';
-import type { Exception } from '../exceptions.js';
+import { isLateness, kindOf } from '../findings/finding-kinds.js';
+import type { Exception } from '../findings/exceptions.js';
 import { incidentLabelOf, type Problem } from './problem.js';
 
 /** People have got the id of an incident that has lasted this long. */

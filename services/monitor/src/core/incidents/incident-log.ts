@@ -1,7 +1,7 @@
 /** The incident log, which keeps an entry for each problem that the tracker has seen fire. */
 import { factsOf, type Finding, incidentIdOf, type Lead, startMsOf } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import { isAbsence, isHarm, isOutage, kindOf } from '../finding-kinds.js';
+import { isAbsence, isHarm, isOutage, kindOf } from '../findings/finding-kinds.js';
 import { ClockSteps } from '@starling/telemetry/machine/clock-steps';
 import { compareBadness, type LoggedIncident, withTextOf } from './incident.js';
 import { LiveIncidents } from './live-incidents.js';

@@ -1,7 +1,7 @@
 import type { Finding, NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
-import { kindOf } from '../finding-kinds.js';
+import { kindOf } from '../findings/finding-kinds.js';
 import { healthyReport } from '../../records/service-reports.js';
 import { findingAbout } from '../causes/graph.fixture.js';
 import { withFaultsOfMostMachines } from '../causes/most-machines.js';

@@ -1,7 +1,7 @@
 /** Works out why a finding has vanished. Only some of the reasons mean that the problem is over. */
 import { distinctName, factsOf, type Finding, groupByEach, type NodeStatus, qualifiedNameOf } from '@starling/contract';
-import { kindOf, isAbsence } from '../finding-kinds.js';
-import { finderViewOf, type NetworkSnapshot } from '../finder.js';
+import { kindOf, isAbsence } from '../findings/finding-kinds.js';
+import { finderViewOf, type NetworkSnapshot } from '../findings/finder.js';
 import { watchOfWorkload } from '../../records/kubernetes/watched-workloads.js';
 import { servedPortsKind, tagOf } from '../../records/served-ports.js';
 import { serviceReportsKind } from '../../records/service-reports.js';

@@ -3,8 +3,8 @@
  * as the incident of the killed unit does, their finding is a note from the end of that incident until the next event.
  */
 import type { Finding } from '@starling/contract';
-import { kindOf } from '../finding-kinds.js';
-import { withQuietIf } from '../quiet.js';
+import { kindOf } from '../findings/finding-kinds.js';
+import { withQuietIf } from '../findings/quiet.js';
 import { measuredValueOf } from './incident.js';
 import type { Problem } from './problem.js';
 

@@ -3,7 +3,7 @@
  * when a database first hangs and later answers with errors. The steps then give each cause its own start.
  */
 import type { Finding } from '@starling/contract';
-import { isAbsence, kindOf } from '../finding-kinds.js';
+import { isAbsence, kindOf } from '../findings/finding-kinds.js';
 import type { IncidentStep, LoggedIncident } from './incident.js';
 
 export const stepLimits = {

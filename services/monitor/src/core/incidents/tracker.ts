@@ -10,8 +10,8 @@
  */
 import { factsOf, type Finding, incidentIdOf, type NodeStatus, startMsOf } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import { isAbsence, kindOf } from '../finding-kinds.js';
-import { allExceptions, type ExceptionSwitch, findException, holds } from '../exceptions.js';
+import { isAbsence, kindOf } from '../findings/finding-kinds.js';
+import { allExceptions, type ExceptionSwitch, findException, holds } from '../findings/exceptions.js';
 import { isOfMostMachines } from '../causes/most-machines.js';
 import { parseSubject } from '../causes/subject.js';
 import {
@@ -29,7 +29,7 @@ import { isPortFault, isRelocated, type Observation, type Verdict, verdictsIn, w
 import { PastEvents } from './past-events.js';
 import { type Problem, type Problems, rootOf, type SavedProblem } from './problem.js';
 import { Stopwatch } from './stopwatch.js';
-import { withQuietIf } from '../quiet.js';
+import { withQuietIf } from '../findings/quiet.js';
 
 /** Clocks and probers date the same start a little differently after a restart. */
 const startToleranceMs = 30_000;

@@ -1,6 +1,6 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { finderViewOf } from '../finder.js';
+import { finderViewOf } from '../findings/finder.js';
 import { findDoubts } from './doubts.js';
 import { DoubtWatcher } from './findings.js';
 import { validPolicy } from './policy.fixture.js';

@@ -5,7 +5,7 @@
 import { isIP } from 'node:net';
 import type { NodeStatus } from '@starling/contract';
 import { suggestName } from '@starling/runtime';
-import { findingKinds } from '../finding-kinds.js';
+import { findingKinds } from '../findings/finding-kinds.js';
 import { maxReceivers } from '../../records/notification-records.js';
 import type { ServiceCheck } from './check-definition.js';
 import { selectsOwners } from './owner-selector.js';

@@ -12,7 +12,7 @@ import {
 import type { Result } from '@starling/gossip/format';
 import { suggestName } from '@starling/runtime';
 import { getNodeValue } from 'jsonc-parser';
-import { findingKinds } from '../finding-kinds.js';
+import { findingKinds } from '../findings/finding-kinds.js';
 import { parseJsonTree } from '../rules/rules-file.js';
 import { type DocumentNode, fieldsOf, parseDocument } from './document.js';
 import { describeLostItems } from './lost-items.js';

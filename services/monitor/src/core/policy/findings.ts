@@ -1,13 +1,13 @@
 /** Reports the errors and the doubts of the network-wide policy. */
 import { inState, listOf, unableTo } from '@starling/contract';
-import type { FinderView, FindingDraft } from '../finder.js';
+import type { FinderView, FindingDraft } from '../findings/finder.js';
 import { receiversKind } from '../../records/notification-records.js';
 import { SustainedSet } from '../../platform/sustained.js';
 import { rulesKind } from '../rules/rules-record.js';
 import { type Doubt, findDoubts } from './doubts.js';
 import type { Policy } from './policy.js';
 import { policyStatusKind } from './record.js';
-import { quietIf } from '../quiet.js';
+import { quietIf } from '../findings/quiet.js';
 
 /** A node that has just started does not know all nodes and receivers yet, and labels may arrive after a policy. */
 const doubtDelayMs = 45_000;

@@ -6,7 +6,7 @@
  * name. A reinstalled host has stored nothing, and reads the labels and rules of its predecessor from that node's records.
  */
 import { listOf, qualifiedNameOf } from '@starling/contract';
-import type { FeatureContext } from '../feature.js';
+import type { FeatureContext } from '../feature/feature.js';
 import { rulesKind } from '../rules/rules-record.js';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import type { Policy } from './policy.js';

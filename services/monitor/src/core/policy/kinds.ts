@@ -1,4 +1,4 @@
-import type { FindingKinds } from '../finding-kind.js';
+import type { FindingKinds } from '../findings/finding-kind.js';
 
 export const policyKinds: FindingKinds = {
   'policy-invalid': {

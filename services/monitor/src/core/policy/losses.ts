@@ -8,7 +8,7 @@ import { happened, inState, listOf } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
 import type { KeptEntry } from '@starling/network/replicated';
 import type { Lapse } from '@starling/telemetry/feature/needs';
-import type { FinderView, FindingDraft } from '../finder.js';
+import type { FinderView, FindingDraft } from '../findings/finder.js';
 import { describeLostItems } from './lost-items.js';
 import { policyVersionOf, unpackPolicy } from './packing.js';
 import { type Loss, policyKind, policyStatusKind } from './record.js';

@@ -19,11 +19,11 @@ import { type EntryRejection, operatorKeySettings, type Replica } from '@starlin
 import { readOneOf, readPath, readText, setting, type ValidSettingValues } from '@starling/runtime';
 import { hasCrossed } from './ancestry.js';
 import { checkSettings, requestsPublicSites } from './check-settings.js';
-import type { FeatureContext, Provider } from '../feature.js';
+import type { FeatureContext, Provider } from '../feature/feature.js';
 import type { Lapse } from '@starling/telemetry/feature/needs';
-import type { Needs } from '../needs.js';
+import type { Needs } from '../feature/needs.js';
 import { replicate } from '@starling/telemetry/replicated/node';
-import { watchFile } from '../watch-file.js';
+import { watchFile } from '../feature/watch-file.js';
 import { DoubtWatcher, policyFindings } from './findings.js';
 import { followFormerSelf } from './former-self.js';
 import { currentLosses, lossFindings, lostEditsOf } from './losses.js';
@@ -31,7 +31,7 @@ import { OwnPolicy } from './own-policy.js';
 import { maxPolicyBytes, policyVersionOf, unpackPolicy } from './packing.js';
 import { type Loss, policyEntryKey, policyKind, type PolicyStatus, policyStatusKind } from './record.js';
 import { ruleSettingsOf } from './rule-settings.js';
-import type { Finder } from '../finder.js';
+import type { Finder } from '../findings/finder.js';
 import { derived } from '@starling/telemetry/records/derived';
 
 const settings = {

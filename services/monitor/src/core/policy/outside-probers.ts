@@ -3,7 +3,7 @@ import type { NodeId } from '@starling/gossip/format';
 import { derived } from '@starling/telemetry/records/derived';
 import type { AgreedEntrance } from '../../records/entrances/agreed.js';
 import { workloadsKind } from '../../records/kubernetes/workloads-record.js';
-import type { FinderView } from '../finder.js';
+import type { FinderView } from '../findings/finder.js';
 import { policyStatusKind } from './record.js';
 
 type View = Pick<FinderView, 'nodes' | 'record'>;

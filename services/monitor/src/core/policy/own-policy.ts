@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Result } from '@starling/gossip/format';
-import type { FeatureContext } from '../feature.js';
+import type { FeatureContext } from '../feature/feature.js';
 import { zoneRulesDigestOf } from '../../platform/time-zones.js';
 import { policyVersionOf } from './packing.js';
 import { hasContent, type Policy, type PolicyInForce, policySections, readPolicy, ruleSetFor } from './policy.js';

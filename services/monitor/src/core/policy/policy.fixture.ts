@@ -1,4 +1,4 @@
-import type { Needs } from '../needs.js';
+import type { Needs } from '../feature/needs.js';
 import { type Policy, type PolicyInForce, readPolicy, ruleSetFor } from './policy.js';
 
 /** Parses a policy for a test, and throws if it is invalid. The policy may be given as text or as an object. */

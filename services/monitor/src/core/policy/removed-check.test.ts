@@ -1,6 +1,6 @@
 import { inState } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { type FindingDraft, completeFinding } from '../finder.js';
+import { type FindingDraft, completeFinding } from '../findings/finder.js';
 import { IncidentLog } from '../incidents/incident-log.js';
 import { ProblemTracker } from '../incidents/tracker.js';
 import { sentenceOf } from '../../alerting/notifications/message.js';

@@ -4,8 +4,8 @@
  */
 import { machinesKind } from '../../records/kubernetes/machines-record.js';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import type { FeatureContext } from '../feature.js';
-import type { Needs } from '../needs.js';
+import type { FeatureContext } from '../feature/feature.js';
+import type { Needs } from '../feature/needs.js';
 import type { StateDeclaration } from '@starling/telemetry/feature/state';
 import { confirmedEntries } from './confirmed-entries.js';
 import { ofCluster } from '@starling/telemetry/replicated/handover';

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { certificateReading, expiryFactsOf, gatewayCertificateReading, readValidity } from './certificates.js';
 import { conditionsFeature } from './node.js';
 import { conditionsKind } from '@starling/telemetry/records/conditions';
-import type { RunningFeature } from '../feature.js';
-import { contextOf, settingsOf } from '../context.fixture.js';
+import type { RunningFeature } from '../feature/feature.js';
+import { contextOf, settingsOf } from '../feature/context.fixture.js';
 
 const dayMs = 86_400_000;
 const notAfterMs = Date.UTC(2036, 11, 23, 14, 30);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { finderViewOf, type NetworkSnapshot } from '../finder.js';
+import { finderViewOf, type NetworkSnapshot } from '../findings/finder.js';
 import { conditionFindings } from './findings.js';
 
 it('a condition is a non-alerting finding only if the table of causes says so', () => {

@@ -1,12 +1,12 @@
 /** Converts the conditions that each node publishes about its own machine to findings. */
 import { printable, type Statement, withRemark } from '@starling/contract';
 import { factsInCondition } from '../../records/earlier-texts.js';
-import { kindOf } from '../finding-kinds.js';
-import type { FinderView, FindingDraft } from '../finder.js';
+import { kindOf } from '../findings/finding-kinds.js';
+import type { FinderView, FindingDraft } from '../findings/finder.js';
 import { conditionFactsKind, namedFactsOf } from './facts.js';
 import { ruleOf } from './overflow.js';
 import type { NamedFacts } from '@starling/telemetry/records/conditions';
-import { quietOf } from '../quiet.js';
+import { quietOf } from '../findings/quiet.js';
 
 export function conditionFindings({ nodes, localTime, record, nameOf }: FinderView): FindingDraft[] {
   // Ignore nodes that are not alive, because their last published conditions may be outdated.

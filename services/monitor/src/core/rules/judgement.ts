@@ -2,7 +2,7 @@
 import { formatMetric, formatSpan, formatTimestamp, unixSecondsOf } from '@starling/contract';
 import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
 import { ClockSteps } from '@starling/telemetry/machine/clock-steps';
-import { kindOf } from '../finding-kinds.js';
+import { kindOf } from '../findings/finding-kinds.js';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import { Total } from '@starling/telemetry/measuring/increase';
 import { Latch } from './latch.js';

@@ -3,7 +3,7 @@
  * certificate.
  */
 import { inState, unableTo } from '@starling/contract';
-import type { FindingKinds } from '../finding-kind.js';
+import type { FindingKinds } from '../findings/finding-kind.js';
 
 export const conditionKinds: FindingKinds = {
   'source-failed': {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { contextOf, settingsOf } from '../context.fixture.js';
+import { contextOf, settingsOf } from '../feature/context.fixture.js';
 import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
 import { MemoryDirectory } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { conditionsFeature } from './node.js';

@@ -13,13 +13,13 @@ import type { RulesResponse } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
 import type { ValidityPeriod } from '@starling/gossip/format';
 import { readPath, setting, type ValidSettingValues } from '@starling/runtime';
-import type { FeatureContext, Provider } from '../feature.js';
+import type { FeatureContext, Provider } from '../feature/feature.js';
 import { FeatureStartError, type Reading } from '@starling/telemetry/feature/feature';
-import type { Needs } from '../needs.js';
+import type { Needs } from '../feature/needs.js';
 import { findNode } from '@starling/telemetry/members/find-node';
 import type { SeriesReading, StoredSeries } from '@starling/telemetry/series/series';
 import type { State } from '@starling/telemetry/feature/state';
-import { watchFile } from '../watch-file.js';
+import { watchFile } from '../feature/watch-file.js';
 import {
   certificateMetric,
   certificateReading,

@@ -1,6 +1,6 @@
 /** Chooses which conditions a node publishes when more conditions fire than fit in one record. */
 import { limits } from '@starling/gossip/format';
-import { kindOf } from '../finding-kinds.js';
+import { kindOf } from '../findings/finding-kinds.js';
 import type { Condition } from '@starling/telemetry/records/conditions';
 
 export function ruleOf({ id }: Pick<Condition, 'id'>): string {

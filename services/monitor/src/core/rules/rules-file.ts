@@ -3,7 +3,7 @@ import { dayMs } from '@starling/contract';
 import type { Result } from '@starling/gossip';
 import { readDuration, suggestName } from '@starling/runtime';
 import { getNodeValue, type Node as JsonNode, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
-import { findingKinds } from '../finding-kinds.js';
+import { findingKinds } from '../findings/finding-kinds.js';
 import { checkRule, type CheckedRule } from './rule-doubts.js';
 import { type AttributeFilter, defaultRules, faultMetrics, measures, type Rule, type Rules } from './rules.js';
 import { readThreshold } from './thresholds.js';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { systemError } from '../../../../telemetry/src/machine/memory-host.fixture.js';
-import type { FileContent } from '../watch-file.js';
+import type { FileContent } from '../feature/watch-file.js';
 import { RulesSource } from './rules-source.js';
 
 it('follows the file, and keeps the old rules while it is invalid or missing', () => {

@@ -3,7 +3,7 @@
  * file overrides both.
  */
 import type { MetricDefinition } from '@starling/gossip';
-import type { FileContent } from '../watch-file.js';
+import type { FileContent } from '../feature/watch-file.js';
 import type { Notice } from './condition-monitor.js';
 import { defaultRuleSet, readRules, type RuleSet } from './rules-file.js';
 import { defaultRules } from './rules.js';

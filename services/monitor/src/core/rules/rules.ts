@@ -1,5 +1,5 @@
 /** The default rules, which the table of kinds declares. */
-import { findingKinds } from '../finding-kinds.js';
+import { findingKinds } from '../findings/finding-kinds.js';
 import type { Rules } from './rule.js';
 
 export * from './rule.js';

@@ -1,5 +1,5 @@
 /** The file `conditions.json`, which preserves firing conditions and the list of watched series across a restart. */
-import { kindOf } from '../finding-kinds.js';
+import { kindOf } from '../findings/finding-kinds.js';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import type { SavedConditions } from './condition-monitor.js';
 import { ruleOf } from './overflow.js';

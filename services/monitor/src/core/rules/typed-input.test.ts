@@ -1,7 +1,7 @@
 /** These tests check that no part of a rules file is ignored or reinterpreted without a warning. */
 import type { MetricDefinition } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
-import { finderViewOf, type NetworkSnapshot } from '../finder.js';
+import { finderViewOf, type NetworkSnapshot } from '../findings/finder.js';
 import { ConditionMonitor } from './condition-monitor.js';
 import { summarizeRules } from './rule-report.js';
 import { readRules, type RuleSet } from './rules-file.js';

@@ -3,7 +3,7 @@
  * different kinds of machines often share one rules file. A rule is one finding, however many machines have it.
  */
 import { groupBy } from '@starling/contract';
-import type { FinderView, FindingDraft } from '../finder.js';
+import type { FinderView, FindingDraft } from '../findings/finder.js';
 import { mismatchSeparator, type RuleSummary, rulesKind } from './rules-record.js';
 
 export function unmatchedRuleFindings({ nodes, record }: FinderView): FindingDraft[] {

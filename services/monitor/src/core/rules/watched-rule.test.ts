@@ -2,7 +2,7 @@
 import type { MetricDefinition } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
 import type { Reading } from '@starling/telemetry/feature/feature';
-import { finderViewOf, type NetworkSnapshot } from '../finder.js';
+import { finderViewOf, type NetworkSnapshot } from '../findings/finder.js';
 import { ConditionMonitor, type MonitorOptions } from './condition-monitor.js';
 import { certificateReading } from './certificates.js';
 import { type Condition, decodeConditions, encodeConditions } from '@starling/telemetry/records/conditions';

@@ -12,8 +12,8 @@
 import { signingInput } from '@starling/gossip/format';
 import { readOneOf, setting, type ValidSettingValues } from '@starling/runtime';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
-import type { Feature, FeatureContext } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { Feature, FeatureContext } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
 import type { OwnPodWatch } from '../../platform/kubernetes/cluster.js';
 import { namespaceFilter } from '../../platform/kubernetes/selection.js';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';

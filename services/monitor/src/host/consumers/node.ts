@@ -11,8 +11,8 @@
  * looking at that node.
  */
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
-import type { Feature } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { Feature } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
 import { scanIntervalMs } from '@starling/telemetry/machine/machine';
 import { failedUnitMetric, FailedUnits, unmeasuredReading } from './failed-units.js';
 import { ConsumerMonitor, minIntervalMs } from './monitor.js';
@@ -21,7 +21,7 @@ import { RunHistory } from './run-history.js';
 import { listHostServices } from './service-listing.js';
 import { addServiceMetrics, ServiceSeries } from './service-series.js';
 import { knownServices, publishServices } from './services.js';
-import { currentViewOf } from '../../core/finder.js';
+import { currentViewOf } from '../../core/findings/finder.js';
 import { consumerSettings as settings, publishesNames } from '@starling/telemetry/machine/settings';
 
 /**

@@ -1,6 +1,6 @@
 /** Answers `GET /v1/services` from the records of all hosts. */
 import { type HostServicesResponse, printable } from '@starling/contract';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { findNode } from '@starling/telemetry/members/find-node';
 import { historyMinutes, servicesKind } from './services-record.js';
 

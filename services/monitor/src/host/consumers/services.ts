@@ -1,5 +1,5 @@
 /** Lists the containers and the systemd services of this machine for its page. */
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import type { ContainerRun } from '@starling/telemetry/machine/container-runs';
 import { endingOfContainer } from '@starling/telemetry/machine/endings';
 import type { ListedContainer } from '@starling/telemetry/machine/engine-api';

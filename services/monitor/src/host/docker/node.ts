@@ -12,7 +12,7 @@
  * Without that setting, the node only says that containers run, so that the scope line can say what is missing.
  */
 import type { Task } from '@starling/runtime';
-import type { Feature, FeatureContext, RunningFeature } from '../../core/feature.js';
+import type { Feature, FeatureContext, RunningFeature } from '../../core/feature/feature.js';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import { type ContainerStates, containerStatesKind } from '../../records/container-states.js';
 import type { ContainerRun } from '@starling/telemetry/machine/container-runs';

@@ -1,6 +1,6 @@
 /** Publishes this machine's evidence for the graph, and scans early when a finding elsewhere awaits its cause. */
 import { subjectId } from '../../core/causes/subject.js';
-import type { Needs } from '../../core/needs.js';
+import type { Needs } from '../../core/feature/needs.js';
 import { endingsKind } from './endings.js';
 import { portUnitsKind, suspicionsKind } from './evidence.js';
 import type { ExpectationMonitor } from './monitor.js';

@@ -6,8 +6,8 @@
 import { happened } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { type GraphSource, subjectId } from '../../core/causes/subject.js';
-import { kindOf } from '../../core/finding-kinds.js';
-import type { FinderView, FindingDraft } from '../../core/finder.js';
+import { kindOf } from '../../core/findings/finding-kinds.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { containerStatesKind } from '../../records/container-states.js';
 import { codecOf, field } from '@starling/telemetry/records/fields';

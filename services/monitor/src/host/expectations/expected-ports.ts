@@ -1,4 +1,4 @@
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import type { ExpectedPort } from '../../records/entrances/declaration.js';
 import { portUnitsKind } from './evidence.js';
 import { expectationsKind } from './record.js';

@@ -10,7 +10,7 @@ import {
   type RouteHandlers,
 } from '@starling/contract';
 import { flatMapInSlices } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import { findNode } from '@starling/telemetry/members/find-node';
 import { type Expectation, expectationId, expectationKinds, expectationsKind, retireRequestLimits } from './record.js';
 import { type RetireRequests, retireSubject } from './retire-requests.js';

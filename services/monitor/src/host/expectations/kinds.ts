@@ -3,9 +3,9 @@
  * Their metrics exist only during and shortly after a fault.
  */
 import { inState, type Statement } from '@starling/contract';
-import type { FindingKinds, RuleFacts } from '../../core/finding-kind.js';
+import type { FindingKinds, RuleFacts } from '../../core/findings/finding-kind.js';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import { quietIf } from '../../core/quiet.js';
+import { quietIf } from '../../core/findings/quiet.js';
 
 export const expectationKinds: FindingKinds = {
   'port-closed': {

@@ -1,7 +1,7 @@
 /**
  * A fake machine with systemd for tests. The port and mount monitor runs on it with the default rules, in virtual time.
  */
-import { kindOf } from '../../core/finding-kinds.js';
+import { kindOf } from '../../core/findings/finding-kinds.js';
 import { ConditionMonitor } from '../../core/rules/condition-monitor.js';
 import { ruleOf } from '../../core/rules/overflow.js';
 import { defaultRules } from '../../core/rules/rules.js';

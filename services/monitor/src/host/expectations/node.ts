@@ -12,8 +12,8 @@
  */
 import type { Task, ValidSettingValues } from '@starling/runtime';
 import { parseSubject, subjectId } from '../../core/causes/subject.js';
-import type { Feature, FeatureContext, RunningFeature } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { Feature, FeatureContext, RunningFeature } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
 import { scanIntervalMs } from '@starling/telemetry/machine/machine';
 import {
   consumerSettings,

@@ -3,8 +3,8 @@
  * servers that lose queries, are slow, or resolve only internal names are published as `ResolverHealth`.
  */
 import type { Task } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature.js';
-import type { NodeServices } from '../../core/needs.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
+import type { NodeServices } from '../../core/feature/needs.js';
 import { scanJitterMs } from '@starling/telemetry/machine/machine';
 import { ifUnread } from '@starling/telemetry/machine/errors';
 import { type DnsResult, dnsRetryMs } from '../../platform/probes/dns.js';

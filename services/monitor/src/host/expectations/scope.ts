@@ -1,6 +1,6 @@
 /** Counts what the machines are expected to have, for the list of what is watched. */
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { type ExpectationKind, expectationsKind } from './record.js';
 
 interface ExpectedCounts extends Readonly<Record<'ports' | 'mounts' | 'resolvers' | 'omitted', number>> {

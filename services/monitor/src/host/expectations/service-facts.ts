@@ -4,8 +4,8 @@
  */
 import { factsOf, type Finding, isServiceName, printable } from '@starling/contract';
 import { parseSubject, type Subject } from '../../core/causes/subject.js';
-import { type FinderView, withStatement } from '../../core/finder.js';
-import { isAbsence, isLateness, kindOf } from '../../core/finding-kinds.js';
+import { type FinderView, withStatement } from '../../core/findings/finder.js';
+import { isAbsence, isLateness, kindOf } from '../../core/findings/finding-kinds.js';
 import { isContainerRuntime } from '@starling/telemetry/machine/port-owners';
 import { isContainerUnit, serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import { isEndingUnknown } from '../../records/earlier-texts.js';

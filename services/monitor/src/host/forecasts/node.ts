@@ -12,7 +12,7 @@
  */
 import { orUnknown } from '@starling/telemetry/machine/errors';
 import { consumerSettings } from '@starling/telemetry/machine/settings';
-import type { Feature, RunningFeature } from '../../core/feature.js';
+import type { Feature, RunningFeature } from '../../core/feature/feature.js';
 import { Disks } from './disks.js';
 import { storageGraph, withOneForecast } from './findings.js';
 import { InterfaceErrors } from './interface-errors.js';

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { ConditionMonitor } from '../../core/rules/condition-monitor.js';
 import { defaultRules } from '../../core/rules/rules.js';
 import type { Reading } from '@starling/telemetry/feature/feature';
-import { contextOf } from '../../core/context.fixture.js';
+import { contextOf } from '../../core/feature/context.fixture.js';
 import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
 import { jobsFeature } from './node.js';
 import { identifyProcess, jobMetrics, openRunMetric } from '@starling/telemetry/measuring/job-runs';

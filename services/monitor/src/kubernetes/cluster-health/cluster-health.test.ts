@@ -4,7 +4,7 @@
 import type { Finding, NodeStatus } from '@starling/contract';
 import { TaskGroup } from '@starling/runtime';
 import { beforeEach, expect, it } from 'vitest';
-import { completeFinding, type FinderView, finderViewOf, runFinders } from '../../core/finder.js';
+import { completeFinding, type FinderView, finderViewOf, runFinders } from '../../core/findings/finder.js';
 import type { ApiServerAnswer } from '../../platform/kubernetes/api-server.js';
 import { parseState } from '@starling/telemetry/feature/state';
 import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';

@@ -1,9 +1,9 @@
 /** Compares the probes of all machines of a cluster, to say whether a fault is on one machine or everywhere. */
 import { factsOf, type Finding, groupBy, startMsOf, unableTo } from '@starling/contract';
 import { subjectId } from '../../core/causes/subject.js';
-import { type FinderView, type FindingDraft, withText } from '../../core/finder.js';
-import { togetherMs } from '../../core/began-together.js';
-import { type CommonFault, findCommonFault, type MachineFault } from '../../core/common-fault.js';
+import { type FinderView, type FindingDraft, withText } from '../../core/findings/finder.js';
+import { togetherMs } from '../../core/findings/began-together.js';
+import { type CommonFault, findCommonFault, type MachineFault } from '../../core/findings/common-fault.js';
 import { watcherCount } from '../../records/kubernetes/agreement.js';
 import { isStarved } from '../../records/stalls.js';
 import { decideVerdict, reportDegradation, type Verdict } from '../../core/verdicts/verdict.js';
@@ -11,7 +11,7 @@ import { allParts, leaseParts, type Part } from './details-record.js';
 import { hasFault, type Observation, observationsOf } from './observations.js';
 import { clusterHealthKind, clusterParts } from './record.js';
 import { statementOfCluster, statementOfDegradation, statementOfMachine } from './statements.js';
-import { quietIf } from '../../core/quiet.js';
+import { quietIf } from '../../core/findings/quiet.js';
 
 interface Wording {
   readonly cause: string;

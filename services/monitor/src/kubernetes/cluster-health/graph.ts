@@ -1,7 +1,7 @@
 /** The edges between the parts of a Kubernetes cluster, and from the checks that its pods probe. */
 import { groupBy } from '@starling/contract';
 import { type GraphPart, type Need, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { type Observation, observationsOf } from './observations.js';
 import { clusterHealthKind } from './record.js';
 

@@ -13,8 +13,8 @@
 import { type AsOf, gapReasonOf, type NodeStatus } from '@starling/contract';
 import { readDuration, readOneOf, readText, setting } from '@starling/runtime';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
-import type { Feature } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { Feature } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
 import { watcherCount } from '../../records/kubernetes/agreement.js';
 import { machinesKind } from '../../records/kubernetes/machines-record.js';
 import { daemonSetSettings } from '../../platform/kubernetes/settings.js';
@@ -28,7 +28,7 @@ import { clusterGraph } from './graph.js';
 import { Leases } from './leases.js';
 import { ClusterProber } from './prober.js';
 import { healthFile } from './saved-health.js';
-import { currentViewOf } from '../../core/finder.js';
+import { currentViewOf } from '../../core/findings/finder.js';
 import { derived } from '@starling/telemetry/records/derived';
 
 const settings = {

@@ -1,6 +1,6 @@
 /** Collects what the live nodes have published about the parts of their Kubernetes clusters. */
 import type { NodeStatus } from '@starling/contract';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { machinesKind } from '../../records/kubernetes/machines-record.js';
 import { emptyStrip } from '../../platform/probes/strip.js';
 import { localQuality, type Place } from '../../core/verdicts/verdict.js';

@@ -1,6 +1,6 @@
 /** Probes the parts of the cluster once, and works out from the answers which part is broken. */
 import type { HostPort } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import type { ApiServerProbe } from '../../platform/kubernetes/api-server.js';
 import type { ProbeResult, Probes } from '../../platform/probes/probes.js';
 import type { Attempt } from '../../core/verdicts/attempts.js';

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { toHex } from '@starling/gossip/format';
 import type { Task } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import { emptyStrip } from '../../platform/probes/strip.js';
 import type { State } from '@starling/telemetry/feature/state';

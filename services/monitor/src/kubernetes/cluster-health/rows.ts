@@ -3,7 +3,7 @@
  * checks.
  */
 import { type CheckInfo, groupBy, printable, zoneOf } from '@starling/contract';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { decideVerdict, reportDegradation } from '../../core/verdicts/verdict.js';
 import { clusterNames } from '../../records/kubernetes/cluster-names.js';
 import { extendStrip } from './day-strip.js';

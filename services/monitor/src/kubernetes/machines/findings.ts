@@ -4,12 +4,12 @@
 import { type Finding, inState, type NodeStatus, printable } from '@starling/contract';
 import { clusterNames } from '../../records/kubernetes/cluster-names.js';
 import { type GraphPart, subjectId } from '../../core/causes/subject.js';
-import { isAbsence } from '../../core/finding-kinds.js';
-import { type FinderView, type FindingDraft, withClause, withText } from '../../core/finder.js';
+import { isAbsence } from '../../core/findings/finding-kinds.js';
+import { type FinderView, type FindingDraft, withClause, withText } from '../../core/findings/finder.js';
 import { nodeConditionFindings } from './condition-findings.js';
 import { hasUnreachablePods } from '../../records/earlier-texts.js';
 import { type ReportedMachine, reportedMachines } from '../../records/kubernetes/reported-machines.js';
-import { withQuietIf } from '../../core/quiet.js';
+import { withQuietIf } from '../../core/findings/quiet.js';
 
 /**
  * When Kubernetes removes a machine on purpose, findings about the machine are suppressed for this long. The time

@@ -1,6 +1,6 @@
 import { incidentIdOf } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { completeFinding } from '../../core/finder.js';
+import { completeFinding } from '../../core/findings/finder.js';
 import type { LoggedIncident } from '../../core/incidents/incident.js';
 import { incidentsToAdopt, summariesOf } from './incident-handover.js';
 

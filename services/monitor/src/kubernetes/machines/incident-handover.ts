@@ -5,10 +5,10 @@
  * ended incidents, and adds the summaries that two peers have to its own log.
  */
 import { type Finding, groupBy, parseIncidentId, printable } from '@starling/contract';
-import type { FeatureContext } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
-import { completeFinding } from '../../core/finder.js';
-import { kindOf } from '../../core/finding-kinds.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
+import { completeFinding } from '../../core/findings/finder.js';
+import { kindOf } from '../../core/findings/finding-kinds.js';
 import { describeIncident, findIncident, type LoggedIncident } from '../../core/incidents/incident.js';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 

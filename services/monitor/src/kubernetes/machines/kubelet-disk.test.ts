@@ -7,7 +7,7 @@ import { withoutInhibited } from '../../../../../test/support/findings.js';
 import { ConditionMonitor } from '../../core/rules/condition-monitor.js';
 import { ruleOf } from '../../core/rules/overflow.js';
 import { defaultRules, type Rule } from '../../core/rules/rules.js';
-import { completeFinding } from '../../core/finder.js';
+import { completeFinding } from '../../core/findings/finder.js';
 import { quietImageCache } from './kubelet-disk.js';
 
 const metric = {

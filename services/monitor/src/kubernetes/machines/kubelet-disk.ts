@@ -5,7 +5,7 @@
 import { factsOf, type Finding } from '@starling/contract';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import { imageCacheShare } from './kinds.js';
-import { withQuietIf } from '../../core/quiet.js';
+import { withQuietIf } from '../../core/findings/quiet.js';
 
 const kubeletDiskMetric = 'starling.kubernetes.disk.utilization';
 

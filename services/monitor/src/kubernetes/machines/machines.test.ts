@@ -1,7 +1,7 @@
 /** These tests simulate the nodes that watch the Kubernetes API, and check the resulting findings, in virtual time. */
 import type { NodeStatus } from '@starling/contract';
 import { beforeEach, expect, it } from 'vitest';
-import { completeFinding, finderViewOf, runFinders } from '../../core/finder.js';
+import { completeFinding, finderViewOf, runFinders } from '../../core/findings/finder.js';
 import { containerFindings } from '../pods/findings.js';
 import type { ClusterEviction, ClusterMachine, ClusterPod } from '../../platform/kubernetes/cluster.js';
 import { machineFindings, reviewAbsences } from './findings.js';

@@ -11,9 +11,9 @@
  */
 import { readDuration, setting } from '@starling/runtime';
 import { containerSettings, daemonSetSettings } from '../../platform/kubernetes/settings.js';
-import type { Feature, RunningFeature } from '../../core/feature.js';
+import type { Feature, RunningFeature } from '../../core/feature/feature.js';
 import { FeatureStartError, type Reading } from '@starling/telemetry/feature/feature';
-import type { Needs } from '../../core/needs.js';
+import type { Needs } from '../../core/feature/needs.js';
 import { kubeletGraph, machineFindings, reviewAbsences } from './findings.js';
 import { handOverIncidents } from './incident-handover.js';
 import { kubeletDiskReadings, quietImageCache } from './kubelet-disk.js';

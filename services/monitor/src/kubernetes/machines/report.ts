@@ -7,7 +7,7 @@ import { badConditionsOf } from './node-conditions.js';
 import type { MachineReport } from '../../records/kubernetes/machines-record.js';
 import { unreachablePods } from '../../records/kubernetes/report-texts.js';
 import { keyOf } from '../../records/kubernetes/reports.js';
-import type { LabelledNode } from '../../core/cluster-watcher.js';
+import type { LabelledNode } from '../common/cluster-watcher.js';
 
 export interface ReportInput {
   readonly cluster: ClusterSnapshot;

@@ -1,6 +1,6 @@
 /** Reads the cordon and the taints of one machine from the Kubernetes API, when somebody opens the page of that machine. */
 import type { RouteHandlers } from '@starling/contract';
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import { findNode } from '@starling/telemetry/members/find-node';
 import type { Cluster } from '../../platform/kubernetes/cluster.js';
 import { machinesKind } from '../../records/kubernetes/machines-record.js';

@@ -1,5 +1,5 @@
 /** Runs on the elected watchers: compares the machines that Kubernetes lists with the nodes that gossip knows. */
-import type { Needs } from '../../core/needs.js';
+import type { Needs } from '../../core/feature/needs.js';
 import type { Cluster, ClusterSnapshot, ClusterWatch } from '../../platform/kubernetes/cluster.js';
 import { machinesKind, type MachinesRecord, type MachineState } from '../../records/kubernetes/machines-record.js';
 import {
@@ -8,7 +8,7 @@ import {
   type Reporter,
   type WatcherContext,
   type WatchRound,
-} from '../../core/cluster-watcher.js';
+} from '../common/cluster-watcher.js';
 import { Inquiries } from './inquiries.js';
 import { reportMachines, silentPods } from './report.js';
 

@@ -4,14 +4,14 @@
  */
 import { type Finding, happened, inState, listOf, type Statement, timeless } from '@starling/contract';
 import { parseSubject, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/finder.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
 import { append } from '../../records/kubernetes/agreement.js';
 import { withOwners } from '../../records/kubernetes/owners.js';
 import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
 import { reportedMachines } from '../../records/kubernetes/reported-machines.js';
 import { reportedClusters } from '../../records/kubernetes/workloads-record.js';
 import { containerFaults, type ContainerProblem, containersKind } from './record.js';
-import { quietIf, withQuietIf } from '../../core/quiet.js';
+import { quietIf, withQuietIf } from '../../core/findings/quiet.js';
 
 interface PlacedProblem extends ContainerProblem {
   readonly node: string;

@@ -11,7 +11,7 @@
  * cluster's operator.
  */
 import { inTurns } from '@starling/contract';
-import type { Feature } from '../../core/feature.js';
+import type { Feature } from '../../core/feature/feature.js';
 import { containerFindings, reviewLimitKills } from './findings.js';
 import { type ContainerProblem, containersKind } from './record.js';
 import { RestartTracker } from './restarts.js';

@@ -4,8 +4,8 @@
  */
 import { groupBy, happened, listOf, type Statement, unableTo } from '@starling/contract';
 import { type GraphPart, type Need, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/finder.js';
-import { togetherMs } from '../../core/began-together.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
+import { togetherMs } from '../../core/findings/began-together.js';
 import { factsOfReport } from '../../records/earlier-texts.js';
 import type { Call } from '../../records/kubernetes/pod-edges.js';
 import { scaledToZero } from '../../records/kubernetes/report-texts.js';
@@ -17,7 +17,7 @@ import {
 } from '../../records/kubernetes/workloads-record.js';
 import { hasOwnFault, obstacleOf } from './obstacles.js';
 import { callMapOf, isController, isRouter } from './routers.js';
-import { quietIf } from '../../core/quiet.js';
+import { quietIf } from '../../core/findings/quiet.js';
 import { isFailing } from '../../records/used-ports.js';
 
 /** Callers that are being stopped together with their server have ended after this time. */

@@ -2,7 +2,7 @@
 import { describePlace, inState, type Statement, unableTo } from '@starling/contract';
 import { clusterNames } from '../../records/kubernetes/cluster-names.js';
 import { type GraphPart, type Need, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/finder.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
 import { factsOfReport, hangOfCronJob, splitReason } from '../../records/earlier-texts.js';
 import { append } from '../../records/kubernetes/agreement.js';
 import { describeProblem } from '../../records/kubernetes/report-texts.js';
@@ -16,7 +16,7 @@ import {
 import { callFindings, callGraph, notifiesAboutApplications } from './calls.js';
 import { hasFailedAfterStart, hasOwnFault, reasons } from './obstacles.js';
 import { dnsCheck } from './services.js';
-import { quietIf } from '../../core/quiet.js';
+import { quietIf } from '../../core/findings/quiet.js';
 
 const detailPattern = /^(pod|container|initContainer|machine|image|restarts|exitCode|lacking)=(.+)$/;
 

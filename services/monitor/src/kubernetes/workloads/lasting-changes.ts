@@ -4,9 +4,9 @@
  */
 import { toHex } from '@starling/gossip/format';
 import type { Task } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
-import { currentViewOf } from '../../core/finder.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
+import { currentViewOf } from '../../core/findings/finder.js';
 import { confirmedEntries } from '../../core/replicated/confirmed-entries.js';
 import { ofCluster } from '@starling/telemetry/replicated/handover';
 import { decodeStored, type StateDeclaration, stored } from '@starling/telemetry/feature/state';

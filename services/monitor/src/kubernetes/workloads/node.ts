@@ -14,14 +14,14 @@
  */
 import { readBoolean, readDuration, readOneOf, readText, setting } from '@starling/runtime';
 import { labelKeysOf } from '../../core/policy/owner-selector.js';
-import type { Feature, RunningFeature } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
-import { currentViewOf } from '../../core/finder.js';
-import { namedChangesOf } from '../../core/named-changes.js';
+import type { Feature, RunningFeature } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
+import { currentViewOf } from '../../core/findings/finder.js';
+import { namedChangesOf } from '../../core/findings/named-changes.js';
 import { servicesOfFailingEntrances } from '../../records/entrances/agreed.js';
 import { applicationMapOf } from '../../records/kubernetes/pod-edges.js';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
-import { ClusterWatcher } from '../../core/cluster-watcher.js';
+import { ClusterWatcher } from '../common/cluster-watcher.js';
 import { clusterViewOf, workloadsKind } from '../../records/kubernetes/workloads-record.js';
 import { selectionReports } from '../../records/kubernetes/watched-workloads.js';
 import { noteBlindSpot, noteRead } from '@starling/telemetry/records/blind-spots';

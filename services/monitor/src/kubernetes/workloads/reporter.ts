@@ -1,7 +1,7 @@
 /** Runs on the elected watchers: turns the statuses of workloads and the warning events into reports. */
 import { groupBy } from '@starling/contract';
-import type { FeatureContext } from '../../core/feature.js';
-import type { NamedChange } from '../../core/named-changes.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
+import type { NamedChange } from '../../core/findings/named-changes.js';
 import type {
   ClusterWarning,
   ClusterWorkload,
@@ -13,7 +13,7 @@ import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
 import type { PodState, WorkloadPod } from '../../platform/kubernetes/pods.js';
 import { imageNameOf, maxReasonBytes, obstacleTexts } from '../../records/kubernetes/report-texts.js';
 import { keyOf } from '../../records/kubernetes/reports.js';
-import type { Reporter, WatchRound } from '../../core/cluster-watcher.js';
+import type { Reporter, WatchRound } from '../common/cluster-watcher.js';
 import { fact, type WorkloadReport, type WorkloadState } from '../../records/kubernetes/workloads-record.js';
 import { SustainedSet } from '../../platform/sustained.js';
 import { ChangeLog } from './changes.js';

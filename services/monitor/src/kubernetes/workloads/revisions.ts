@@ -3,7 +3,7 @@
  * template. A watcher does not know whether a site has worked. Every node compares these times with the probes instead.
  */
 import { groupBy } from '@starling/contract';
-import { isNeededForWayBack, type NamedChange } from '../../core/named-changes.js';
+import { isNeededForWayBack, type NamedChange } from '../../core/findings/named-changes.js';
 import { type ClusterWorkload, type Declaration, repositoryFieldOf } from '../../platform/kubernetes/cluster.js';
 import {
   type ChangeFacts,

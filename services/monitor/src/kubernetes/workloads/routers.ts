@@ -3,7 +3,7 @@
  * trying a backend that its owner has removed. Only an entrance can say whether visitors are harmed. So the calls of routers
  * cause no finding, and no cause passes through a router from one site to another.
  */
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { controllerServices } from '../../records/entrances/agreed.js';
 import { wakesBackend } from '../../records/entrances/declaration.js';
 import { controllerNames } from '../../records/entrances/unwatched.js';

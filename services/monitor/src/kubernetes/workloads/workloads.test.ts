@@ -1,7 +1,7 @@
 /** The pure rules. test/fleet/kubernetes.test.ts has whole incidents. */
 import type { AsOf, NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { type FinderView, finderViewOf } from '../../core/finder.js';
+import { type FinderView, finderViewOf } from '../../core/findings/finder.js';
 import type {
   ClusterWarning,
   ClusterWorkload,

@@ -1,6 +1,6 @@
 import { type Finding, headlineOf, type NodeStatus } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { finderViewOf, runFinders } from '../../core/finder.js';
+import { finderViewOf, runFinders } from '../../core/findings/finder.js';
 import { findingsOf } from '../../status-findings.js';
 import { blame, type Reporter } from './blame.js';
 import { mergeLostPlaces } from '../presence/lost-places.js';

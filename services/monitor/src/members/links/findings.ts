@@ -1,7 +1,7 @@
 /** Words the located network faults as findings. */
 import { compareNames, type Finding, happened, listOf, unableTo } from '@starling/contract';
 import { type GraphSource, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/finder.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
 import type { Testimony } from './blame.js';
 import type { Fault } from './record.js';
 import { medianOf } from '../../platform/statistics.js';

@@ -1,7 +1,7 @@
 /** Measures loss, delay, reachability and MTU on the network paths to this node's current and former peers. */
 import type { Address, ConnectionId, NodeId } from '@starling/gossip';
 import { DelayWindow } from './delay-window.js';
-import type { Links } from '../../core/links.js';
+import type { Links } from '../../core/feature/links.js';
 import { isSuspicious, LossWindow, ratioOf, sumOf } from './loss-window.js';
 import { ReachCheck } from './reach-check.js';
 import { type FaultyLink, faults, linkLimits, type LinkReport, type LinkTotals } from './record.js';

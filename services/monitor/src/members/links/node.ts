@@ -19,9 +19,9 @@ import {
   untilTickMs,
 } from '@starling/gossip';
 import { readDuration, setting, type Task } from '@starling/runtime';
-import type { Feature, FeatureContext } from '../../core/feature.js';
+import type { Feature, FeatureContext } from '../../core/feature/feature.js';
 import type { Reading } from '@starling/telemetry/feature/feature';
-import type { Needs } from '../../core/needs.js';
+import type { Needs } from '../../core/feature/needs.js';
 import { attachmentOf } from './attachment.js';
 import { blame, type Reporter } from './blame.js';
 import { isNetworkFinding, meshFindings, pairGraph } from './findings.js';

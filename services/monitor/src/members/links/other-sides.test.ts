@@ -1,7 +1,7 @@
 import { type Finding, headlineOf, type NodeStatus, sortFindings } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { sidesOf } from '../../../../gateway/src/sides.js';
-import { completeFinding, finderViewOf } from '../../core/finder.js';
+import { completeFinding, finderViewOf } from '../../core/findings/finder.js';
 import { findingsOf } from '../../status-findings.js';
 import { mergeLostPlaces } from '../presence/lost-places.js';
 import { withOtherSides } from './other-sides.js';

@@ -4,7 +4,7 @@
  */
 import type { Address, NodeId } from '@starling/gossip';
 import type { ProbeResult } from '@starling/runtime';
-import type { Links } from '../../core/links.js';
+import type { Links } from '../../core/feature/links.js';
 import type { LinkReport } from './record.js';
 
 const minFailures = 3;

@@ -1,6 +1,6 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { finderViewOf, runFinders } from '../../core/finder.js';
+import { finderViewOf, runFinders } from '../../core/findings/finder.js';
 import { catchingUpFindings, withoutAbsencesWhileCatchingUp } from './catching-up.js';
 import { membershipFindings } from './findings.js';
 

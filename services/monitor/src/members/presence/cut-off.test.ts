@@ -1,7 +1,7 @@
 import type { NodeStatus } from '@starling/contract';
 import type { EngineEvent } from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { finderViewOf, runFinders } from '../../core/finder.js';
+import { finderViewOf, runFinders } from '../../core/findings/finder.js';
 import { cutOffFindings } from './cut-off.js';
 import { OutageCounter } from './outage-counter.js';
 

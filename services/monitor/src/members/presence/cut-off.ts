@@ -18,9 +18,9 @@ import {
   type Statement,
 } from '@starling/contract';
 import { type GraphPart, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/finder.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
 import { mayVanish } from '@starling/telemetry/members/ephemeral/record';
-import { quietIf } from '../../core/quiet.js';
+import { quietIf } from '../../core/findings/quiet.js';
 import { foreignRootRefusal } from '@starling/telemetry/members/refusals';
 
 /** What only the connections of this node tell about the loss of its peers. */

@@ -9,7 +9,7 @@
  */
 import type { Finding, NodeStatus } from '@starling/contract';
 import { subjectId } from '../../core/causes/subject.js';
-import { completeFinding, type FinderView, type FindingDraft } from '../../core/finder.js';
+import { completeFinding, type FinderView, type FindingDraft } from '../../core/findings/finder.js';
 import type { ExpiryFacts } from '../../core/rules/certificates.js';
 import { namesOf, reportsOf, type RuleReport } from './rule-reports.js';
 

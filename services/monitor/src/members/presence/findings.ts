@@ -12,12 +12,12 @@ import {
   type Statement,
   timeless,
 } from '@starling/contract';
-import type { FinderView, FindingDraft } from '../../core/finder.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
 import { subjectId } from '../../core/causes/subject.js';
-import { togetherMs } from '../../core/began-together.js';
+import { togetherMs } from '../../core/findings/began-together.js';
 import { cutOffFindings, unexplained } from './cut-off.js';
 import { mayVanish } from '@starling/telemetry/members/ephemeral/record';
-import { type Quiet, quietIf, withQuietIf } from '../../core/quiet.js';
+import { type Quiet, quietIf, withQuietIf } from '../../core/findings/quiet.js';
 import { isShutOut } from '../../records/expired-certificates.js';
 
 type Details = Pick<FindingDraft, 'severity' | 'text' | 'statement' | 'id' | 'since' | 'evidence'> & Quiet;

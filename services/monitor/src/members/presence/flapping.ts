@@ -5,10 +5,10 @@
  */
 import { listOf, type NodeStatus, timeless } from '@starling/contract';
 import { type GraphSource, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/finder.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
-import { quietIf } from '../../core/quiet.js';
+import { quietIf } from '../../core/findings/quiet.js';
 import { isShutOut } from '../../records/expired-certificates.js';
 
 /** A series of outages, in which a node lost all its peers again and again within minutes. */

@@ -1,6 +1,6 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { finderViewOf, type NetworkSnapshot } from '../../core/finder.js';
+import { finderViewOf, type NetworkSnapshot } from '../../core/findings/finder.js';
 import { noOutages } from './flapping.js';
 import { leftBehindFindings } from './left-behind.js';
 

@@ -9,9 +9,9 @@
 import { type Finding, groupBy, isExpected, type NodeStatus, printable } from '@starling/contract';
 import { ephemeralKind } from '@starling/telemetry/members/ephemeral/record';
 import type { KnownNetwork } from '@starling/telemetry/feature/feature';
-import { completeFinding, type FinderView } from '../../core/finder.js';
-import type { NodeServices } from '../../core/needs.js';
-import { withQuietIf } from '../../core/quiet.js';
+import { completeFinding, type FinderView } from '../../core/findings/finder.js';
+import type { NodeServices } from '../../core/feature/needs.js';
+import { withQuietIf } from '../../core/findings/quiet.js';
 import { untrustedDraftOf } from './findings.js';
 import { type LeftBehind, outagesKind } from './flapping.js';
 

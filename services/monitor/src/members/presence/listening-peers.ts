@@ -8,7 +8,7 @@
  */
 import type { Address, ConnectionId, EngineEvent, NodeId } from '@starling/gossip';
 import type { Task } from '@starling/runtime';
-import type { Needs } from '../../core/needs.js';
+import type { Needs } from '../../core/feature/needs.js';
 import { isSilent, type ListeningPeer, listeningLimits, listeningPeersKind } from '../../records/stalls.js';
 
 interface LostPeerWatch {

@@ -21,7 +21,7 @@ import { type NodeId, truncateText } from '@starling/gossip/format';
 import { placeSubjectOf } from '../../core/causes/subject.js';
 import { mayVanish } from '@starling/telemetry/members/ephemeral/record';
 import { nodeById } from '@starling/telemetry/members/find-node';
-import { type FinderView, type FindingDraft, runFinders } from '../../core/finder.js';
+import { type FinderView, type FindingDraft, runFinders } from '../../core/findings/finder.js';
 import { problemLimits } from '../../core/incidents/tracker.js';
 import { isShutOut } from '../../records/expired-certificates.js';
 

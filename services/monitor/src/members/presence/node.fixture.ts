@@ -1,6 +1,6 @@
 /** Starts the membership feature of a node without a policy. */
-import { contextOf, type ContextParts, settingsOf, unused } from '../../core/context.fixture.js';
-import type { RunningFeature } from '../../core/feature.js';
+import { contextOf, type ContextParts, settingsOf, unused } from '../../core/feature/context.fixture.js';
+import type { RunningFeature } from '../../core/feature/feature.js';
 import { membershipFeature } from './node.js';
 
 export async function startMembership(parts: Omit<ContextParts<never>, 'settings'>): Promise<RunningFeature> {

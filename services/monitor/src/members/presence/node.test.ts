@@ -1,7 +1,7 @@
 import type { EngineEvent, RejectionReason } from '@starling/gossip';
 import { expect, it } from 'vitest';
 import { startMembership } from './node.fixture.js';
-import { finderViewOf } from '../../core/finder.js';
+import { finderViewOf } from '../../core/findings/finder.js';
 import { rejectionMemoryMs } from './rejections.js';
 
 it('rejections that a healthy network never has are a finding until ten minutes after the last one', async () => {

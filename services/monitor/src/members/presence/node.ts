@@ -10,9 +10,9 @@
  * only through the others (relays.ts).
  */
 import type { RejectionReason } from '@starling/gossip';
-import type { Feature } from '../../core/feature.js';
-import type { FindingDraft } from '../../core/finder.js';
-import type { Needs } from '../../core/needs.js';
+import type { Feature } from '../../core/feature/feature.js';
+import type { FindingDraft } from '../../core/findings/finder.js';
+import type { Needs } from '../../core/feature/needs.js';
 import { type ExpiryFacts, expiryFactsOf, renewalSettings } from '../../core/rules/certificates.js';
 import { daemonSetSettings } from '../../platform/kubernetes/settings.js';
 import { graceSettings } from '@starling/telemetry/machine/settings';
@@ -39,7 +39,7 @@ import { Relays } from './relays.js';
 import { sharedNameReadings } from './shared-name.js';
 import { watchStalls } from './stall-watch.js';
 import { forgetVanishedMachines } from './vanished-machines.js';
-import { withQuietIf } from '../../core/quiet.js';
+import { withQuietIf } from '../../core/findings/quiet.js';
 
 const settings = {
   ...daemonSetSettings,

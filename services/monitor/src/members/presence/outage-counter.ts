@@ -1,6 +1,6 @@
 /** Counts how often this node lost all its peers by a fault of its own connection. */
 import type { Address, EngineEvent, NodeId, Now } from '@starling/gossip';
-import { togetherMs } from '../../core/began-together.js';
+import { togetherMs } from '../../core/findings/began-together.js';
 import { flappingLimits, noOutages, type Outages } from './flapping.js';
 
 interface Outage {

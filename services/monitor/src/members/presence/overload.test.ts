@@ -1,6 +1,6 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { completeFinding, type FinderView, finderViewOf } from '../../core/finder.js';
+import { completeFinding, type FinderView, finderViewOf } from '../../core/findings/finder.js';
 import { stallsKind } from '../../records/stalls.js';
 import { overloadFindings, withOverloadSymptoms } from './overload.js';
 

@@ -5,10 +5,10 @@
  */
 import { factsOf, type Finding, formatSpan, inState } from '@starling/contract';
 import { type GraphSource, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/finder.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
 import { patienceMsWith, type Stall, stallLimits, stallsKind } from '../../records/stalls.js';
 import { flappingLimits } from './flapping.js';
-import { quietIf, withQuietIf } from '../../core/quiet.js';
+import { quietIf, withQuietIf } from '../../core/findings/quiet.js';
 
 const overload = {
   /** Two stalls are no overload, because a hypervisor pauses a machine to take a snapshot, and again to delete it. */

@@ -11,10 +11,10 @@ import type { EngineEvent, NodeId } from '@starling/gossip';
 import { type GraphPart, type Need, placeSubjectOf, type Subject, subjectId } from '../../core/causes/subject.js';
 import type { KnownNetwork } from '@starling/telemetry/feature/feature';
 import { nodeById } from '@starling/telemetry/members/find-node';
-import { isAbsence } from '../../core/finding-kinds.js';
-import type { FinderView, FindingDraft } from '../../core/finder.js';
+import { isAbsence } from '../../core/findings/finding-kinds.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
 import { problemLimits } from '../../core/incidents/tracker.js';
-import { withQuietIf } from '../../core/quiet.js';
+import { withQuietIf } from '../../core/findings/quiet.js';
 import { nodesOf } from './lost-places.js';
 
 const relayLimits = {

@@ -1,6 +1,6 @@
 import { TaskGroup } from '@starling/runtime';
 import { expect, it } from 'vitest';
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import { MemoryDirectory, VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import type { Stall } from '../../records/stalls.js';
 import { watchStalls } from './stall-watch.js';

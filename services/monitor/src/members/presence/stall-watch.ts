@@ -1,7 +1,7 @@
 /** Publishes the stalls of this node's process. */
 import { limits } from '@starling/gossip';
 import type { LostTime } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { recentStalls, type Stall, stallLimits, stallsKind } from '../../records/stalls.js';
 

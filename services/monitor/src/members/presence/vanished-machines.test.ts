@@ -1,6 +1,6 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { withQuietIf } from '../../core/quiet.js';
+import { withQuietIf } from '../../core/findings/quiet.js';
 import { findForgettableMachines } from './vanished-machines.js';
 
 const since = '2027-01-01T00:00:00.000Z';

@@ -1,8 +1,8 @@
 /** Derives from a node's restarts whether it is in a crash loop, and why it was absent. */
 import { factsOf, type Finding, formatRoundSpan, formatSpan, type NodeStatus, startMsOf } from '@starling/contract';
-import { isAbsence } from '../../core/finding-kinds.js';
-import { type FinderView, type FindingDraft, withText } from '../../core/finder.js';
-import { findRestartLoop } from '../../core/restart-loop.js';
+import { isAbsence } from '../../core/findings/finding-kinds.js';
+import { type FinderView, type FindingDraft, withText } from '../../core/findings/finder.js';
+import { findRestartLoop } from '../../core/findings/restart-loop.js';
 import { type Restart, restartsKind } from '@starling/telemetry/records/restarts';
 
 const minuteMs = 60_000;

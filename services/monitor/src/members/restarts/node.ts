@@ -9,9 +9,9 @@
  * absence. A resolved absence gets a reason such as "the machine rebooted without a shutdown" (findings.ts).
  */
 import type { Finding } from '@starling/contract';
-import { isAbsence } from '../../core/finding-kinds.js';
+import { isAbsence } from '../../core/findings/finding-kinds.js';
 import type { NoSettings } from '@starling/telemetry/feature/feature';
-import type { Provider } from '../../core/feature.js';
+import type { Provider } from '../../core/feature/feature.js';
 import { crashLoopFindings, withReasonOfReturn } from './findings.js';
 import { restartsKind } from '@starling/telemetry/records/restarts';
 import { beginRun, type Boot, bootToleranceMs, runLogFile } from './run-log.js';

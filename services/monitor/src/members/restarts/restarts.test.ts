@@ -2,7 +2,7 @@ import type { NodeStatus } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
 import { withoutInhibited } from '../../../../../test/support/findings.js';
-import { finderViewOf, runFinders } from '../../core/finder.js';
+import { finderViewOf, runFinders } from '../../core/findings/finder.js';
 import { membershipFindings } from '../presence/findings.js';
 import { parseState } from '@starling/telemetry/feature/state';
 import { crashLoopFindings, withReasonOfReturn } from './findings.js';

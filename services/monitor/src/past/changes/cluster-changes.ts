@@ -3,7 +3,7 @@
  * cannot tell a rollout from a pod that was moved.
  */
 import { groupBy } from '@starling/contract';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { changeOfReport } from '../../records/earlier-texts.js';
 import { clusterNames } from '../../records/kubernetes/cluster-names.js';
 import { formerRevisionsOf } from '../../records/kubernetes/former-revisions.js';

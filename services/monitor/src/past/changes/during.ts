@@ -1,7 +1,7 @@
 /** Chooses the changes for the report of an incident, such as the restart that has ended the incident. */
 import type { Change, Finding } from '@starling/contract';
 import type { Graph } from '../../core/causes/graph.js';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { toListedChange } from './change-types.js';
 import { NetworkChanges } from './network-journal.js';
 import { Relevance } from './relevance.js';

@@ -1,6 +1,6 @@
 import type { NodeStatus } from '@starling/contract';
 import { beforeEach, expect, it } from 'vitest';
-import { contextOf, unused } from '../../core/context.fixture.js';
+import { contextOf, unused } from '../../core/feature/context.fixture.js';
 import { changeHandlers } from './handlers.js';
 import { type JournalEntry, journalKind, type JournalRecord, makeChange } from './record.js';
 

@@ -1,8 +1,8 @@
 /** HTTP handlers that list the recent changes of machines, and that add a user's note (a mark) such as "deploy 42". */
 import { type ChangesResponse, rejectRequest, type RouteHandlers } from '@starling/contract';
 import { readTime } from '@starling/runtime';
-import type { Needs } from '../../core/needs.js';
-import { currentViewOf, type FinderView } from '../../core/finder.js';
+import type { Needs } from '../../core/feature/needs.js';
+import { currentViewOf, type FinderView } from '../../core/findings/finder.js';
 import { findNode } from '@starling/telemetry/members/find-node';
 import { type PlacedChange, toListedChange } from './change-types.js';
 import { NetworkChanges, observedJournalOf } from './network-journal.js';

@@ -1,6 +1,6 @@
 /** Limits how often a node publishes its change journal, so that the total traffic stays bounded (PROTOCOL 4.19). */
 import { TokenBucket } from '@starling/gossip';
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import { fitChanges, withoutNames } from './journal.js';
 import { type JournalEntry, type JournalRecord, journalKind, maxChanges, maxJournalBytes } from './record.js';
 

@@ -4,7 +4,7 @@
  */
 import { groupBy, type NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { nodeById } from '@starling/telemetry/members/find-node';
 import type { PlacedChange } from './change-types.js';
 import { clusterChanges } from './cluster-changes.js';

@@ -23,9 +23,9 @@ import {
   publishesNames,
   watchedParts,
 } from '@starling/telemetry/machine/settings';
-import type { Feature } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
-import { isNeededForWayBack, namedChangesOf } from '../../core/named-changes.js';
+import type { Feature } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
+import { isNeededForWayBack, namedChangesOf } from '../../core/findings/named-changes.js';
 import { addressesOf } from './addresses.js';
 import { ContainerChanges } from './container-changes.js';
 import { changeHandlers } from './handlers.js';

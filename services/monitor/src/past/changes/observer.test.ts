@@ -1,7 +1,7 @@
 import { renameSync, utimesSync } from 'node:fs';
 import type { Finding, NodeStatus } from '@starling/contract';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { completeFinding, finderViewOf } from '../../core/finder.js';
+import { completeFinding, finderViewOf } from '../../core/findings/finder.js';
 import type { Machine } from '@starling/telemetry/machine/machine';
 import { formatState, parseState } from '@starling/telemetry/feature/state';
 import { addressesOf } from './addresses.js';

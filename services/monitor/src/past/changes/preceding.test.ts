@@ -2,7 +2,7 @@ import { describeGroup, type Finding, type NodeStatus } from '@starling/contract
 import { describe, expect, it } from 'vitest';
 import { graphOf } from '../../core/causes/graph.fixture.js';
 import { readPolicy, type PolicyInForce } from '../../core/policy/policy.js';
-import { completeFinding, type FindingDraft, finderViewOf } from '../../core/finder.js';
+import { completeFinding, type FindingDraft, finderViewOf } from '../../core/findings/finder.js';
 import { JournalPublisher } from './journal-publisher.js';
 import { watchPolicyChanges } from './policy-changes.js';
 import { withPrecedingChanges } from './preceding.js';

@@ -15,9 +15,9 @@ import {
 } from '@starling/contract';
 import type { Graph } from '../../core/causes/graph.js';
 import { hasOnlyScatteredHarm, isWitnessedCause } from '../../core/causes/leads.js';
-import type { FinderView } from '../../core/finder.js';
-import { isHarm, kindOf } from '../../core/finding-kinds.js';
-import { withoutQuietReason } from '../../core/quiet.js';
+import type { FinderView } from '../../core/findings/finder.js';
+import { isHarm, kindOf } from '../../core/findings/finding-kinds.js';
+import { withoutQuietReason } from '../../core/findings/quiet.js';
 import { findingsBySentence } from '../../records/earlier-texts.js';
 import {
   describeChangeBriefly,

@@ -8,7 +8,7 @@
 import { TokenBucket } from '@starling/gossip';
 import type { Task } from '@starling/runtime';
 import { scanBlindSpots } from '@starling/telemetry/records/blind-spots';
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import { ifUnread } from '@starling/telemetry/machine/errors';
 import { purposeOf } from '@starling/telemetry/machine/unit-names';
 import { FileScan } from './file-scan.js';

@@ -6,7 +6,7 @@
  */
 import { factsOf, fileChangeTypes, type Finding, groupBy, startMsOf } from '@starling/contract';
 import type { Graph } from '../../core/causes/graph.js';
-import { kindOf } from '../../core/finding-kinds.js';
+import { kindOf } from '../../core/findings/finding-kinds.js';
 import { type PlacedChange, typeDefinitions } from './change-types.js';
 import type { NetworkChanges } from './network-journal.js';
 import type { Relevance } from './relevance.js';

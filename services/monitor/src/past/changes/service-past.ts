@@ -2,7 +2,7 @@
 import { type Change, filterOf, isOwnerOnPath, partsOfServices, type ServicePast } from '@starling/contract';
 import { Graph } from '../../core/causes/graph.js';
 import { parseSubject, type SubjectId } from '../../core/causes/subject.js';
-import { probeSeriesOf, servicesAmong, usageSeriesOf } from '../../core/selected-series.js';
+import { probeSeriesOf, servicesAmong, usageSeriesOf } from '../common/selected-series.js';
 import { belongsElsewhere, isKnown } from './relevance.js';
 
 /** The search for the parts of a service, and the walk along its path, each end after this many subjects. */

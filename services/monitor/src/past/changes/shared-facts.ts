@@ -4,7 +4,7 @@
  */
 import { type Finding, type NodeStatus, packagesOf, printable, startMsOf } from '@starling/contract';
 import { type NodeId, runsMonitor } from '@starling/gossip/format';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { type PlacedChange, typeDefinitions } from './change-types.js';
 import { isFoundByScan, isPackageRun } from './journal.js';
 import { type NetworkChanges, observedJournalOf } from './network-journal.js';

@@ -2,7 +2,7 @@
 import { describeSubject, factsOf, type Finding, joinsOneService, printable } from '@starling/contract';
 import type { Graph } from '../../core/causes/graph.js';
 import { parseSubject, type SubjectId } from '../../core/causes/subject.js';
-import { isHarm } from '../../core/finding-kinds.js';
+import { isHarm } from '../../core/findings/finding-kinds.js';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import type { IncidentEntries } from './entries.js';
 import { sortByHarm } from './headline.js';

@@ -1,7 +1,7 @@
 import type { CheckResult } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
-import { contextOf, unused } from '../../core/context.fixture.js';
+import { contextOf, unused } from '../../core/feature/context.fixture.js';
 import { type ChartSources, readCharts } from './charts.js';
 import { reportLimits } from './kept.js';
 

@@ -13,9 +13,9 @@ import {
   type SiteSpan,
 } from '@starling/contract';
 import { parseSubject } from '../../core/causes/subject.js';
-import type { Needs } from '../../core/needs.js';
-import { kindOf } from '../../core/finding-kinds.js';
-import { ruleSeriesOf } from '../../core/selected-series.js';
+import type { Needs } from '../../core/feature/needs.js';
+import { kindOf } from '../../core/findings/finding-kinds.js';
+import { ruleSeriesOf } from '../common/selected-series.js';
 import { type Onset, reportLimits } from './kept.js';
 
 export interface ChartSources extends Needs<'network' | 'history'> {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { contextOf, unused } from '../../core/context.fixture.js';
+import { contextOf, unused } from '../../core/feature/context.fixture.js';
 import type { LoggedIncident } from '../../core/incidents/incident.js';
-import { completeFinding } from '../../core/finder.js';
+import { completeFinding } from '../../core/findings/finder.js';
 import { Graph } from '../../core/causes/graph.js';
 import { EvidenceCollector } from './collector.js';
 

@@ -4,9 +4,9 @@ import { blindSpotsKind, scanBlindSpots } from '@starling/telemetry/records/blin
 import { parseSubject } from '../../core/causes/subject.js';
 import type { Graph } from '../../core/causes/graph.js';
 import { endOf } from '../../core/incidents/incident.js';
-import type { Needs } from '../../core/needs.js';
-import { currentViewOf, type FinderView } from '../../core/finder.js';
-import { kindOf } from '../../core/finding-kinds.js';
+import type { Needs } from '../../core/feature/needs.js';
+import { currentViewOf, type FinderView } from '../../core/findings/finder.js';
+import { kindOf } from '../../core/findings/finding-kinds.js';
 import type { State } from '@starling/telemetry/feature/state';
 import { chainOf } from './chain.js';
 import { type ChartSources, readCharts, trailMs } from './charts.js';

@@ -2,7 +2,7 @@
 import { type Finding, type IncidentInfo, type Lead, wholeIncidentsOf } from '@starling/contract';
 import { describeIncident, type IncidentStep, type LoggedIncident } from '../../core/incidents/incident.js';
 import { isTurn } from '../../core/incidents/steps.js';
-import { withText } from '../../core/finder.js';
+import { withText } from '../../core/findings/finder.js';
 
 /** An entry of the incident log. The API lists entries without their steps. */
 export interface ReportEntry extends IncidentInfo {

@@ -11,7 +11,7 @@ import {
   type Tense,
 } from '@starling/contract';
 import { isWitnessedCause } from '../../core/causes/leads.js';
-import { isHarm, isOutage, kindOf } from '../../core/finding-kinds.js';
+import { isHarm, isOutage, kindOf } from '../../core/findings/finding-kinds.js';
 import { causesOf, type IncidentEntries, type ReportEntry, worstSecondsOf } from './entries.js';
 
 /**

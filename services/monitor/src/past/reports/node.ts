@@ -14,11 +14,11 @@
  */
 import { parseIncidentId, ProblemError } from '@starling/contract';
 import { findIncident, type LoggedIncident } from '../../core/incidents/incident.js';
-import type { Feature, FeatureContext } from '../../core/feature.js';
+import type { Feature, FeatureContext } from '../../core/feature/feature.js';
 import type { NoSettings } from '@starling/telemetry/feature/feature';
-import type { Needs } from '../../core/needs.js';
+import type { Needs } from '../../core/feature/needs.js';
 import type { ChartSources } from './charts.js';
-import { finderViewOf } from '../../core/finder.js';
+import { finderViewOf } from '../../core/findings/finder.js';
 import { EvidenceCollector, type EvidenceSources } from './collector.js';
 import { type IncidentEntries, incidentsIn } from './entries.js';
 import { eventOfNote, type ShownNote, withdrawalText } from './events.js';

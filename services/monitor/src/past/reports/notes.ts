@@ -5,8 +5,8 @@
 import { randomBytes } from 'node:crypto';
 import { printable, ProblemError, rejectRequest } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
-import type { FeatureContext } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
 import { majorityClockOf, replicateMemberEntries } from '@starling/telemetry/replicated/member-entries';
 import { fittingNotes, type Note, notesFile } from './kept.js';
 import { noteIdOf, withoutWithdrawn } from './note-ids.js';

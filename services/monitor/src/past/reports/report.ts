@@ -25,8 +25,8 @@ import {
   type SelectedSeries,
 } from '@starling/contract';
 import { isWitnessedCause } from '../../core/causes/leads.js';
-import { kindOf } from '../../core/finding-kinds.js';
-import { probeSeriesOf, ruleSeriesOf, usageSeriesOf } from '../../core/selected-series.js';
+import { kindOf } from '../../core/findings/finding-kinds.js';
+import { probeSeriesOf, ruleSeriesOf, usageSeriesOf } from '../common/selected-series.js';
 import { adviceOf } from './advice.js';
 import { sumOf } from '../../records/request-counts.js';
 import { causesOf, type IncidentEntries, leadsOf, periodOf, worstSecondsOf } from './entries.js';

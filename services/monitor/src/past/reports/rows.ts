@@ -12,8 +12,8 @@ import {
   type ReportRow,
   type ReportSpan,
 } from '@starling/contract';
-import { isHarm, kindOf } from '../../core/finding-kinds.js';
-import { serviceOfRule } from '../../core/selected-series.js';
+import { isHarm, kindOf } from '../../core/findings/finding-kinds.js';
+import { serviceOfRule } from '../common/selected-series.js';
 import { labelOf } from './chain.js';
 import { type IncidentEntries, phasesOf, type ReportEntry } from './entries.js';
 import { mainHarmOf, sortByHarm } from './headline.js';

@@ -4,7 +4,7 @@
  */
 import { type NodeStatus, zoneOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import type { PolicyInForce } from '../../core/policy/policy.js';
 import { policyStatusKind } from '../../core/policy/record.js';
 import { isSelected } from '../../core/policy/selector.js';

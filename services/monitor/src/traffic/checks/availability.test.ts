@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { formatState, parseState } from '@starling/telemetry/feature/state';
 import { Availability, availabilityFile } from './availability.js';
 import { SiteTimelines } from './site-timelines.js';

@@ -1,6 +1,6 @@
 /** Enters the published counts of a site's real requests into the site's timeline, and remembers when they were good. */
 import type { PassSeries } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { type Alarm, type PlacedCounter, stepMs, sumOf } from '../../records/request-counts.js';
 import type { Evidence, RequestHarm, Timeline } from './timeline.js';
 

@@ -3,7 +3,7 @@
  * finding id `check:<name>`, so that no "resolved" message is sent just because a fault changes or results are missing.
  */
 import { type Finding, formatTimestamp, groupByEach, listOf, type NodeStatus, unableTo } from '@starling/contract';
-import type { FinderView, FindingDraft } from '../../core/finder.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
 import { subjectId } from '../../core/causes/subject.js';
 import { isSelected } from '../../core/policy/selector.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
@@ -27,7 +27,7 @@ import {
   statementOfVerdict,
   unknownState,
 } from './statements.js';
-import { quietIf, withQuietIf } from '../../core/quiet.js';
+import { quietIf, withQuietIf } from '../../core/findings/quiet.js';
 
 /** How long a service may need to listen after its node has started, in addition to one check interval. */
 const noticeMs = 90_000;

@@ -3,7 +3,7 @@ import { isLoopbackName, type NodeStatus } from '@starling/contract';
 import { assumedResolverOf } from '../../core/causes/graph.js';
 import { type GraphPart, type Need, type Subject, type SubjectId, subjectId } from '../../core/causes/subject.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { isResolverFailure, isUnreached, outcomes } from '../../platform/probes/outcomes.js';
 import { routerHostsBySite } from '../../records/request-counts.js';
 import { isLost, needsInCluster, needsOfControllerPath } from '../entrances/entrance-findings.js';

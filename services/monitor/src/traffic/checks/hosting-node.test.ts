@@ -1,7 +1,7 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { hostingNodeOf } from './findings.js';
 
 const nodes = [

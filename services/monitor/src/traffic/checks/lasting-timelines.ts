@@ -1,6 +1,6 @@
 /** Stores the timelines of sites and hands them on, so that a restarted or new node shows the same last hour as its peers. */
-import type { FeatureContext } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import type { SiteTimelines, SpansBySite } from './site-timelines.js';
 import { quorumOf } from './slot-merge.js';

@@ -1,6 +1,6 @@
 /** Tells other features when a harmed site was last seen to be good, what declares the site, and which routers its probes pass. */
 import { type GraphPart, type PassSeries, type Subject, subjectId } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { lastPassesKind } from './record.js';
 import type { SiteTimelines } from './site-timelines.js';
 import { type CheckPlace, type CheckVerdict, findEntry } from './verdicts.js';

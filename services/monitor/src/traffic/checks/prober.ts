@@ -1,7 +1,7 @@
 /** Runs the service checks that are assigned to this node, and keeps the latest result of each check. */
 import type { Now } from '@starling/gossip';
 import type { Task as ScheduledTask } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { isConclusive, isFailure, isResolverFailure } from '../../platform/probes/outcomes.js';
 import { noResult, type ProbeResult } from '../../platform/probes/probes.js';

@@ -2,7 +2,7 @@
 import type { CheckInfo } from '@starling/contract';
 import type { Graph } from '../../core/causes/graph.js';
 import { parseSubject, subjectId } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { isContainerUnit } from '@starling/telemetry/machine/unit-names';
 import { hostingNodeOf } from './findings.js';
 import type { CheckVerdict } from './verdicts.js';

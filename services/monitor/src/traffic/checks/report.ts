@@ -1,7 +1,7 @@
 /** Presents the results of service checks to the HTTP API and to Prometheus. */
 import { type CheckInfo, type ChecksResponse, formatCount, printable, type SiteSpan, zoneOf } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/runtime/http';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { type SpanName, spanNames, type Totals } from './record.js';
 import { noteOf } from '../entrances/changed-answers.js';
 import { isExpiring } from './findings.js';

@@ -23,7 +23,7 @@ import {
 } from '../../core/policy/document.js';
 import type { ProbeRequest } from '../../platform/probes/probes.js';
 import { type CheckTarget, parseTarget } from '../../platform/probes/target.js';
-import type { FileContent } from '../../core/watch-file.js';
+import type { FileContent } from '../../core/feature/watch-file.js';
 
 type SecretHeaders = NonNullable<ProbeRequest['secretHeadersFor']>;
 

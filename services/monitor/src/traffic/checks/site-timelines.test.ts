@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { encodePages } from '@starling/telemetry/replicated/handover-payloads';
 import { formatState, parseState } from '@starling/telemetry/feature/state';
 import type { CountedRequests } from '../../records/request-counts.js';

@@ -7,7 +7,7 @@
 import { groupBy, type SiteSpan } from '@starling/contract';
 import { BoundedMap, type Now } from '@starling/gossip';
 import type { PassSeries } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { median } from '../../core/verdicts/attempts.js';
 import type { Verdict } from '../../core/verdicts/verdict.js';
 import { derived } from '@starling/telemetry/records/derived';

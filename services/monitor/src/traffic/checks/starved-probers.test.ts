@@ -1,7 +1,7 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { stallsKind } from '../../records/stalls.js';
 import { steadyVotesKind, votesKind } from './record.js';
 import { verdictsOf } from './verdicts.js';

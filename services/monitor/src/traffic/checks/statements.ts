@@ -1,6 +1,6 @@
 /** Words the findings about checks and entrances, such as `shop is down: HTTP status 502`. */
 import { dayMs, formatTimestamp, happened, inState, listOf, type Statement } from '@starling/contract';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import type { Verdict } from '../../core/verdicts/verdict.js';
 import type { CheckPlace, CheckVerdict } from './verdicts.js';

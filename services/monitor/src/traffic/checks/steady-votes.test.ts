@@ -1,6 +1,6 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { finderViewOf } from '../../core/finder.js';
+import { finderViewOf } from '../../core/findings/finder.js';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { type Entrance, entrancesKind } from '../../records/entrances/record.js';
 import { emptyStrip, markStrip } from '../../platform/probes/strip.js';

@@ -5,7 +5,7 @@
  * has only the votes that differ from the steady votes. While that regular record is fresh, a steady vote that it omits
  * still holds.
  */
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import { shiftStrip } from '../../platform/probes/strip.js';
 import { steadyVotesKind, type Vote, type Votes } from './record.js';
 

@@ -5,7 +5,7 @@
 import { isIP } from 'node:net';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/finder.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
 import { isResolverFailure } from '../../platform/probes/outcomes.js';
 import { raisedIntervalMs } from '../../core/verdicts/attempts.js';
 import { type CheckPlace, type CheckVerdict, roundMsOf } from './verdicts.js';

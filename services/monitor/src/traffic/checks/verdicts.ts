@@ -5,7 +5,7 @@
  */
 import { type NodeStatus, zoneOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { nodeById } from '@starling/telemetry/members/find-node';
 import type { Assignment } from './assignment.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';

@@ -1,7 +1,7 @@
 /** Describes the results of service checks in words, for findings, the terminal and the web UI. */
 import { describeZone, formatTimestamp, listOf, type Tense, zoneOf } from '@starling/contract';
 import { formatDuration } from '@starling/runtime';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { describeSelector } from '../../core/policy/selector.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { quoteForeignText } from '../../platform/foreign-text.js';

@@ -2,14 +2,14 @@
 import { listOf, unableTo } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { subjectId } from '../../core/causes/subject.js';
-import type { Finder, FinderView, FindingDraft } from '../../core/finder.js';
+import type { Finder, FinderView, FindingDraft } from '../../core/findings/finder.js';
 import { portFaults, type ServedPort, servedPortsKind } from '../../records/served-ports.js';
 import { patienceMsWith } from '../../records/stalls.js';
 import { isWatcher, unitsOf } from './pools.js';
 import { type FailingTarget, failingTargets } from './targets.js';
 import { namesClients } from './traits.js';
 import { statementOfRule } from '../../core/rules/findings.js';
-import { quietIf } from '../../core/quiet.js';
+import { quietIf } from '../../core/findings/quiet.js';
 
 /** On these ports of mail and web, two machines that each lose one of their many outside servers have no fault in common. */
 const publicPorts: readonly number[] = [25, 80, 443];

@@ -9,7 +9,7 @@ import {
   type SubjectId,
   subjectId,
 } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { nodeById } from '@starling/telemetry/members/find-node';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import { servedPortsKind, tagOf } from '../../records/served-ports.js';

@@ -3,7 +3,7 @@
  * two records of this node: what the machine uses, and how it serves.
  */
 import type { EngineEvent, NodeId, Now } from '@starling/gossip';
-import type { Needs } from '../../core/needs.js';
+import type { Needs } from '../../core/feature/needs.js';
 import { isLoopback } from '@starling/telemetry/machine/connections';
 import { orUnknown } from '@starling/telemetry/machine/errors';
 import type { Probes } from '../../platform/probes/probes.js';

@@ -1,5 +1,5 @@
 /** The finding about a path between services that worked and now fails (docs/detect/resources.md). */
-import type { FindingKinds } from '../../core/finding-kind.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.js';
 
 export const dependencyKinds: FindingKinds = {
   'dependency-unreachable': {

@@ -7,7 +7,7 @@
  * at the client's pace.
  */
 import type { Now } from '@starling/gossip';
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import {
   nextTurn,
   ownNamespace,

@@ -5,7 +5,7 @@
 import { decodeOwner, happened } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { type Need, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/finder.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
 import { localServicesKind } from '../../records/local-services.js';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import { type PortState, servedPortsKind } from '../../records/served-ports.js';

@@ -2,7 +2,7 @@
  * Keeps the list of the machine's local services, whose clients the kernel does not name: the services behind Unix sockets,
  * and behind loopback ports with unnamed clients. Each port of the machine may need them (local-needs.ts).
  */
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import { type LocalService, localServicesKind } from '../../records/local-services.js';
 import { endingOfUnit } from '@starling/telemetry/machine/endings';

@@ -14,8 +14,8 @@
  */
 import { readOneOf, setting } from '@starling/runtime';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
-import type { Feature, FeatureContext, RunningFeature } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { Feature, FeatureContext, RunningFeature } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
 import { namespaceFilter } from '../../platform/kubernetes/selection.js';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
 import { consumerSettings, publishesNames } from '@starling/telemetry/machine/settings';

@@ -3,8 +3,8 @@
  * that closes first, so the client's machine may learn of an edge only from the server's record.
  */
 import type { NodeId } from '@starling/gossip/format';
-import type { FeatureContext } from '../../core/feature.js';
-import type { FinderView } from '../../core/finder.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { nodeById } from '@starling/telemetry/members/find-node';
 import { podEdgesKind, type ShortCall } from '../../records/kubernetes/pod-edges.js';
 

@@ -2,9 +2,9 @@
  * Supplies the learner with the pods of a Kubernetes machine. The owner of a pod is its workload,
  * and the cluster's DNS translates an address into its Service, so that no right to the Kubernetes API is needed.
  */
-import type { FeatureContext, RunningFeature } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
-import { currentViewOf } from '../../core/finder.js';
+import type { FeatureContext, RunningFeature } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
+import { currentViewOf } from '../../core/findings/finder.js';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import { applicationMapOf, entriesForRecord, maxListedUses, podEdgesKind } from '../../records/kubernetes/pod-edges.js';
 import { clusterViewOf, reportsAbout } from '../../records/kubernetes/workloads-record.js';

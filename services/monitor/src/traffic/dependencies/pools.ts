@@ -5,7 +5,7 @@
  */
 import { decodeOwner } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import { type NodeTag, type ServedPort, servedPortsKind, tagOf } from '../../records/served-ports.js';
 import { dependenciesKind, isFailing, type Use } from '../../records/used-ports.js';

@@ -5,7 +5,7 @@
 import { minuteMs } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import { type TcpSocket, tcpStates } from '@starling/telemetry/machine/connections';
-import { findRestartLoop } from '../../core/restart-loop.js';
+import { findRestartLoop } from '../../core/findings/restart-loop.js';
 import { portFaults, type PortState, type ServedPort, servedLimits, type Stall } from '../../records/served-ports.js';
 import { Sustained } from '../../platform/sustained.js';
 import { edgeLimits } from './edges.js';

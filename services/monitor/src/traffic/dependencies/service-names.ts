@@ -6,8 +6,8 @@
  * `10-244-1-5.pay.shop.svc.cluster.local`, and a machine's address has the names of all pods on the machine's network. The
  * SRV records of each name have the ports of its EndpointSlice, and a name counts only for these ports.
  */
-import type { FeatureContext } from '../../core/feature.js';
-import type { NodeServices } from '../../core/needs.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
+import type { NodeServices } from '../../core/feature/needs.js';
 import { nameOfServices } from '../../platform/kubernetes/service-sets.js';
 import { isPrivateAddress } from '../../platform/probes/address-guard.js';
 

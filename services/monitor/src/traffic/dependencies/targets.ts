@@ -1,8 +1,8 @@
 /** Joins the published edges of all machines by the port that they lead to, and says where a fault of a path lies. */
 import type { NodeId } from '@starling/gossip/format';
 import { type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/finder.js';
-import { togetherMs } from '../../core/began-together.js';
+import type { FinderView } from '../../core/findings/finder.js';
+import { togetherMs } from '../../core/findings/began-together.js';
 import { type ServedPort, servedPortsKind } from '../../records/served-ports.js';
 import { patienceMsWith } from '../../records/stalls.js';
 import { isWatcher, Pools, unitsOf } from './pools.js';

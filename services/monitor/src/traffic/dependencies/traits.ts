@@ -1,6 +1,6 @@
 /** The record with the facts that the graph needs to read the learned edges of a machine (PROTOCOL 4.24). */
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
 import { portField } from '../../records/served-ports.js';

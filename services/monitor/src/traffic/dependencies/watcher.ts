@@ -1,7 +1,7 @@
 /** Runs the learner for the host, follows the listening ports, and publishes what the scans have found. */
 import { decodeOwner } from '@starling/contract';
 import { formatHostPort } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import { noteRead } from '@starling/telemetry/records/blind-spots';
 import { ownNamespace } from '@starling/telemetry/machine/connections';
 import { scanIntervalMs } from '@starling/telemetry/machine/machine';

@@ -3,7 +3,7 @@
  * the site is down or unknown. The host's former peers tell a dead machine from a stopped Starling (port-confirmer.ts).
  */
 import type { NodeStatus } from '@starling/contract';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { goodQuality } from '../../core/verdicts/quality.js';
 import type { Place } from '../../core/verdicts/verdict.js';
 import type { AgreedEntrance } from '../../records/entrances/agreed.js';

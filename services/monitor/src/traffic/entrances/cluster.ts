@@ -1,7 +1,7 @@
 /** Watches the routes of a Kubernetes cluster on three nodes, and on further nodes if there are many routes. */
 import type { NodeId } from '@starling/gossip/format';
-import type { FeatureContext } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
 import { noteBlindSpot, noteRead } from '@starling/telemetry/records/blind-spots';
 import type { DeclaredSites, EntranceSource } from '../../records/entrances/declaration.js';
 import { entranceCountOf, entrancesKind, proberCountFor } from '../../records/entrances/record.js';

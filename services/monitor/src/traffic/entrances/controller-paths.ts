@@ -9,9 +9,9 @@
  */
 import { gapReasonOf, groupBy, type NodeStatus } from '@starling/contract';
 import { blindSpotsKind, noteBlindSpot, watchedSourcesOf } from '@starling/telemetry/records/blind-spots';
-import type { FeatureContext } from '../../core/feature.js';
-import { currentViewOf } from '../../core/finder.js';
-import type { Needs } from '../../core/needs.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
+import { currentViewOf } from '../../core/findings/finder.js';
+import type { Needs } from '../../core/feature/needs.js';
 import { agreedEntrances } from '../../records/entrances/agreed.js';
 import type { Declaration } from '../../records/entrances/declaration.js';
 import { entrancesKind, maxListedControllers } from '../../records/entrances/record.js';

@@ -2,14 +2,14 @@
 import { factsOf, type Finding, groupBy, listOf, timeless, unableTo } from '@starling/contract';
 import type { Graph } from '../../core/causes/graph.js';
 import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/finder.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
 import type { AgreedEntrance } from '../../records/entrances/agreed.js';
 import { formerNamesOf } from '../../records/entrances/former-names.js';
 import { isUnreached } from '../../platform/probes/outcomes.js';
 import { type CheckPlace, type CheckVerdict, localVerdictOf } from '../checks/verdicts.js';
 import { describeFault } from '../checks/wording.js';
 import { asChangedAnswer, excuseOf } from './changed-answers.js';
-import { quietIf, withQuietIf } from '../../core/quiet.js';
+import { quietIf, withQuietIf } from '../../core/findings/quiet.js';
 
 type JudgedEntrance = AgreedEntrance & { readonly verdict: CheckVerdict };
 type Group = readonly [JudgedEntrance, ...JudgedEntrance[]];

@@ -4,7 +4,7 @@
  */
 import { zoneOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { consentingNodes } from '../../core/policy/outside-probers.js';
 import { agreedEntrances } from '../../records/entrances/agreed.js';
 import { nodeById } from '@starling/telemetry/members/find-node';

@@ -2,8 +2,8 @@
 import { groupBy, listOf, type NodeStatus, unableTo } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/finder.js';
-import { quietIf } from '../../core/quiet.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
+import { quietIf } from '../../core/findings/quiet.js';
 import { type ReachedPort, reachedPortsKind } from '../../records/entrances/reached-ports.js';
 import { entrancesKind, type UnwatchedReason } from '../../records/entrances/record.js';
 import { tagOf } from '../../records/served-ports.js';

@@ -5,7 +5,7 @@
  *     shop is down: no connection within 5s; the site answers at its router, but not at its public address
  */
 import { factsOf, type Finding, hostName } from '@starling/contract';
-import { type FinderView, withClause } from '../../core/finder.js';
+import { type FinderView, withClause } from '../../core/findings/finder.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { isUnreached } from '../../platform/probes/outcomes.js';
 import { isFailing } from '../../records/entrances/record.js';

@@ -5,8 +5,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { decodeOwner, groupBy } from '@starling/contract';
 import type { ValidSettingValues } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
 import type {
   ContainerPorts,
   Declaration,

@@ -17,8 +17,8 @@
  * machine's own interfaces, or from a Service that selects pods or that a Gateway owns.
  */
 import type { ValidSettingValues } from '@starling/runtime';
-import type { FeatureContext } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
 import type { EntranceSource, ExpectedPort } from '../../records/entrances/declaration.js';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
 import { consumerSettings, expectationSettings, watchedParts } from '@starling/telemetry/machine/settings';

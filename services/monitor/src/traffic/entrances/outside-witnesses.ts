@@ -6,7 +6,7 @@
  *     only the requests outside fail    a warning with both views, which lowers no uptime
  */
 import { createHash } from 'node:crypto';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { type AgreedEntrance, claimantsOf } from '../../records/entrances/agreed.js';
 import { isFailing } from '../../records/entrances/record.js';

@@ -1,7 +1,7 @@
 /** What a node keeps about one entrance that it requests (own-entrances.ts), and what the node states about it. */
 import type { Task } from '@starling/runtime';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import type { Declaration } from '../../records/entrances/declaration.js';
 import { type Entrance, isFailing, type UnwatchedReason, type UnwatchedSite } from '../../records/entrances/record.js';
 import type { DeadEnds, SuccessesOf } from './dead-ends.js';

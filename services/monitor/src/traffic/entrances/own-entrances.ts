@@ -8,8 +8,8 @@ import type { NodeId } from '@starling/gossip/format';
 import type { Task } from '@starling/runtime';
 import type { SubjectId } from '../../core/causes/subject.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
-import type { Needs } from '../../core/needs.js';
-import { currentViewOf } from '../../core/finder.js';
+import type { Needs } from '../../core/feature/needs.js';
+import { currentViewOf } from '../../core/findings/finder.js';
 import type { Declaration, DeclaredSites, EntranceSource } from '../../records/entrances/declaration.js';
 import {
   type Entrance,

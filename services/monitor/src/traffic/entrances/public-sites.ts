@@ -10,10 +10,10 @@
 import { groupBy } from '@starling/contract';
 import { BoundedMap } from '@starling/gossip';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import { nodeById } from '@starling/telemetry/members/find-node';
-import { currentViewOf, type FinderView } from '../../core/finder.js';
-import type { Needs } from '../../core/needs.js';
+import { currentViewOf, type FinderView } from '../../core/findings/finder.js';
+import type { Needs } from '../../core/feature/needs.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { outsideProbersOf } from '../../core/policy/outside-probers.js';
 import { noResult, type ProbeRequest, type ProbeResult } from '../../platform/probes/probes.js';

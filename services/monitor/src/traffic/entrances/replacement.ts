@@ -4,8 +4,8 @@
  */
 import { hostName, isLoopbackName } from '@starling/contract';
 import { hostScope } from '../../records/entrances/record.js';
-import type { Needs } from '../../core/needs.js';
-import { currentViewOf } from '../../core/finder.js';
+import type { Needs } from '../../core/feature/needs.js';
+import { currentViewOf } from '../../core/findings/finder.js';
 import { isSelected } from '../../core/policy/selector.js';
 import type { Declaration } from '../../records/entrances/declaration.js';
 import { hostingNodeOf } from '../checks/findings.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import type { ProbeOutcome } from '../../platform/probes/outcomes.js';
 import type { ProbeResult } from '../../platform/probes/probes.js';
 import type { Declaration } from '../../records/entrances/declaration.js';

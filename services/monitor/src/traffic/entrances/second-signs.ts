@@ -6,7 +6,7 @@
  * - A router answers 404 for a route that it has dropped or has not loaded. That status must not end an outage.
  * - A controller that refuses a connection may only be restarting (controller-restart.ts).
  */
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { isConclusive, isFailure, isUnreached } from '../../platform/probes/outcomes.js';
 import type { ProbeResult } from '../../platform/probes/probes.js';
 import type { Declaration } from '../../records/entrances/declaration.js';

@@ -5,7 +5,7 @@
  */
 import { gapReasonOf } from '@starling/contract';
 import { lossDelayMs } from '@starling/telemetry/records/blind-spots';
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import type { DeclaredSites } from '../../records/entrances/declaration.js';
 import type { Entrance, UnwatchedSite } from '../../records/entrances/record.js';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { graphOf } from '../../core/causes/graph.fixture.js';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { healthyReport, type ServiceReport, serviceReportsKind } from '../../records/service-reports.js';
 import { CulpritSearch } from './culprits.js';
 

@@ -4,7 +4,7 @@
  */
 import type { Graph } from '../../core/causes/graph.js';
 import { type Need, parseSubject, type SubjectId } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { isContainerUnit } from '@starling/telemetry/machine/unit-names';
 import {
   areUnusual,

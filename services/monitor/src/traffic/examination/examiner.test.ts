@@ -9,7 +9,7 @@ import { Examiner } from './examiner.js';
 import { LogJudge, maxLogBytes } from './log-judge.js';
 import { maxSubjects } from './services.js';
 import { publishingTo } from '../../../../telemetry/src/records/record-publisher.fixture.js';
-import { contextOf } from '../../core/context.fixture.js';
+import { contextOf } from '../../core/feature/context.fixture.js';
 
 /**
  * Starts an examiner below a thousand failed checks. Each check needs a unit of its own on this machine, and each unit needs

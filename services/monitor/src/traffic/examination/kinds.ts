@@ -1,5 +1,5 @@
 /** The findings about a service that runs, but fails its clients (docs/investigate/incidents.md). */
-import type { FindingKinds } from '../../core/finding-kind.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.js';
 
 export const examinationKinds: FindingKinds = {
   'service-waiting': {

@@ -1,5 +1,5 @@
 /** Says before any outage which logs a node cannot read although it was told to, with the reason and the remedy. */
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import { noteBlindSpot, noteRead, watchedSourcesOf } from '@starling/telemetry/records/blind-spots';
 import type { Unknown } from '@starling/telemetry/machine/files';
 import { LogJudge } from './log-judge.js';

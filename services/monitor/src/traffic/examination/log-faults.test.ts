@@ -1,7 +1,7 @@
 /** Faults of real programs, with the lines that these programs log. */
 import { describe, expect, it } from 'vitest';
 import type { Graph } from '../../core/causes/graph.js';
-import { contextOf } from '../../core/context.fixture.js';
+import { contextOf } from '../../core/feature/context.fixture.js';
 import { known } from '@starling/telemetry/machine/files';
 import type { Machine } from '@starling/telemetry/machine/machine';
 import { LogJudge } from './log-judge.js';

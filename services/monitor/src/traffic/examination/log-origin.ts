@@ -1,7 +1,7 @@
 /** Notes in a finding where its quoted line was read, so that the first command can show that line. */
 import { type ExaminedService, factsOf, type Finding, printable } from '@starling/contract';
 import type { Graph } from '../../core/causes/graph.js';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { reportOf } from './services.js';
 
 /** The quoted line is usually the cause's own. If a silent server fails its clients, the line is from a client's log. */

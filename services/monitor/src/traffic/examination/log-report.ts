@@ -2,7 +2,7 @@
 import { decodeOwner } from '@starling/contract';
 import type { Graph } from '../../core/causes/graph.js';
 import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import { addressesOf } from '@starling/telemetry/machine/container-names';
 import type { Machine } from '@starling/telemetry/machine/machine';
 import { isContainerUnit, publicUnitName } from '@starling/telemetry/machine/unit-names';

@@ -1,7 +1,7 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { Graph } from '../../core/causes/graph.js';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { fact, workloadsKind } from '../../records/kubernetes/workloads-record.js';
 import { podReportsKind } from '../../records/service-reports.js';
 import { withPodErrors } from './pods.js';

@@ -1,6 +1,6 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { withoutHarmlessWaits } from './long-requests.js';
 
 it.each([

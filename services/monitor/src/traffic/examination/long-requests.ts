@@ -3,7 +3,7 @@
  * two apart: long polls end with good answers, and leave the fast answers as they were (requests/counter-judge.ts).
  */
 import { factsOf, type Finding, groupBy } from '@starling/contract';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { type CountedRequests, requestCountsKind } from '../../records/request-counts.js';
 
 /** This share of slow answers would have opened an alarm if visitors were worse off. */

@@ -16,8 +16,8 @@
  * that no check covers.
  */
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
-import type { Feature, FeatureContext } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { Feature, FeatureContext } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
 import { logSettings } from '../../platform/foreign-text/settings.js';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
 import { consumerSettings, publishesNames } from '@starling/telemetry/machine/settings';

@@ -3,8 +3,8 @@ import { factsOf, type Finding, groupBy, type Lead, printable, startMsOf } from 
 import { type Graph, isAssumedSharedNeed } from '../../core/causes/graph.js';
 import { isWitnessedCause, leadOf, type LeadType } from '../../core/causes/leads.js';
 import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/finder.js';
-import { kindOf } from '../../core/finding-kinds.js';
+import type { FinderView } from '../../core/findings/finder.js';
+import { kindOf } from '../../core/findings/finding-kinds.js';
 import { nodeById } from '@starling/telemetry/members/find-node';
 import {
   areUnusual,

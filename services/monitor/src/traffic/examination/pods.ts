@@ -5,9 +5,9 @@
 import { type Finding, formatCount, printable, startMsOf } from '@starling/contract';
 import type { Graph } from '../../core/causes/graph.js';
 import { type Need, parseSubject, type Subject, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FeatureContext } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
-import { completeFinding, type FinderView, type FindingDraft } from '../../core/finder.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
+import { completeFinding, type FinderView, type FindingDraft } from '../../core/findings/finder.js';
 import { noteBlindSpot, noteRead } from '@starling/telemetry/records/blind-spots';
 import { reportedClusters } from '../../records/kubernetes/workloads-record.js';
 import { ifUnread } from '@starling/telemetry/machine/errors';

@@ -8,7 +8,7 @@
  * Each namespace has its own baseline (waits.ts), which outlasts a deployment and a restart (saved-waits.ts).
  */
 import { groupBy } from '@starling/contract';
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import { podEdgesKind } from '../../records/kubernetes/pod-edges.js';
 import { readOwnInodes, type TcpSocket } from '@starling/telemetry/machine/connections';

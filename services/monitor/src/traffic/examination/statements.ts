@@ -2,7 +2,7 @@
 import { formatCount, formatSpan, inState, isServiceName, type Statement, timeless } from '@starling/contract';
 import type { Graph } from '../../core/causes/graph.js';
 import { parseSubject, type SubjectId } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import type { ErrorLine } from '../../records/service-reports.js';
 import type { Culprit } from './culprits.js';
 import { describeLongest, describeLostServers, nameOfService, reportOf } from './services.js';

@@ -2,8 +2,8 @@
 import { type ExaminedService, type Finding, formatCount, listOf, printable } from '@starling/contract';
 import type { Graph } from '../../core/causes/graph.js';
 import { type Need, parseSubject, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/finder.js';
-import { kindOf } from '../../core/finding-kinds.js';
+import type { FinderView } from '../../core/findings/finder.js';
+import { kindOf } from '../../core/findings/finding-kinds.js';
 import { nodeById } from '@starling/telemetry/members/find-node';
 import { servedPortsKind } from '../../records/served-ports.js';
 import {

@@ -2,7 +2,7 @@
 import { groupBy, type Lead, listOf, printable } from '@starling/contract';
 import type { Graph } from '../../core/causes/graph.js';
 import { parseSubject, type SubjectId } from '../../core/causes/subject.js';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import { describeLongest, edgesOf, holdAt, nameOfService, reportOf } from './services.js';
 
 /**

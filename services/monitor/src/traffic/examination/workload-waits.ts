@@ -1,7 +1,7 @@
 /** Lets the usual waits of a workload follow its pods, so that a hang is explained also just after a pod has moved. */
 import { dayMs } from '@starling/contract';
-import type { FeatureContext } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
 import { openUsualValues, type UsualValue } from '../../core/replicated/usual-values.js';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { workloadUnitOf } from '@starling/telemetry/machine/unit-names';

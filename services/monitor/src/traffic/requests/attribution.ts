@@ -1,6 +1,6 @@
 /** Decides which sites a counter of a router stands for, and under which name people hear of its requests. */
 import { declarerOf, groupBy, hostName, listOf } from '@starling/contract';
-import type { FinderView } from '../../core/finder.js';
+import type { FinderView } from '../../core/findings/finder.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { withoutAddresses } from '../../platform/foreign-text.js';
 import type { ListedContainer } from '@starling/telemetry/machine/engine-api';

@@ -4,8 +4,8 @@
  */
 import { formatCount, formatRoundSpan, groupBy, inState, timeless } from '@starling/contract';
 import { type GraphPart, type Subject, type SubjectId, subjectId } from '../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../core/finder.js';
-import { quietIf } from '../../core/quiet.js';
+import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
+import { quietIf } from '../../core/findings/quiet.js';
 import { derived } from '@starling/telemetry/records/derived';
 import { agreedEntrances } from '../../records/entrances/agreed.js';
 import { isFailing } from '../../records/entrances/record.js';

@@ -1,4 +1,4 @@
-import type { FindingKinds } from '../../core/finding-kind.js';
+import type { FindingKinds } from '../../core/findings/finding-kind.js';
 
 export const requestKinds: FindingKinds = {
   'requests-failing': {

@@ -19,9 +19,9 @@ import { readBoolean, readRatio, setting, type ValidSettingValues } from '@starl
 import { hostScope } from '../../records/entrances/record.js';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import { subjectId } from '../../core/causes/subject.js';
-import type { Feature, FeatureContext, RunningFeature } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
-import { currentViewOf, type FinderView } from '../../core/finder.js';
+import type { Feature, FeatureContext, RunningFeature } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
+import { currentViewOf, type FinderView } from '../../core/findings/finder.js';
 import { checkSettings } from '../../core/policy/check-settings.js';
 import type { State } from '@starling/telemetry/feature/state';
 import { logSettings } from '../../platform/foreign-text/settings.js';

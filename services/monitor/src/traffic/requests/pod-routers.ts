@@ -1,6 +1,6 @@
 /** Finds the pods of the cluster's ingress controllers that run on this machine, and the port of their metrics. */
 import type { NodeId } from '@starling/gossip/format';
-import type { FeatureContext } from '../../core/feature.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import type { Cluster } from '../../platform/kubernetes/cluster.js';
 import { workloadOfPod } from '@starling/telemetry/machine/pod-names';

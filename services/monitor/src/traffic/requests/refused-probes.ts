@@ -1,7 +1,7 @@
 /** Lets real requests outrank a probe: while visitors get good answers as before, a refused probe pages nobody. */
 import { factsOf, type Finding } from '@starling/contract';
-import type { FinderView } from '../../core/finder.js';
-import { withQuietIf } from '../../core/quiet.js';
+import type { FinderView } from '../../core/findings/finder.js';
+import { withQuietIf } from '../../core/findings/quiet.js';
 import { isFailure } from '../../platform/probes/outcomes.js';
 import { agreedEntrances } from '../../records/entrances/agreed.js';
 import { countersBySite, type PlacedCounter } from '../../records/request-counts.js';

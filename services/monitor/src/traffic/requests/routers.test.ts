@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ingressRouteOf } from '../../../../node/src/kubernetes/routes.js';
-import { finderViewOf } from '../../core/finder.js';
+import { finderViewOf } from '../../core/findings/finder.js';
 import type { Machine } from '@starling/telemetry/machine/machine';
 import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
 import { type Entrance, entrancesKind } from '../../records/entrances/record.js';

@@ -2,8 +2,8 @@
  * Lets the usual answers of a site outlast the machine of its router. Every node of a cluster notes what the routers' nodes
  * publish, stores it, and hands it on. A router that starts on another machine then cannot learn a fault as usual.
  */
-import type { FeatureContext } from '../../core/feature.js';
-import type { Needs } from '../../core/needs.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
 import { openUsualValues, type UsualValue } from '../../core/replicated/usual-values.js';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { type CountedRequests, requestCountsKind, type RiseShares } from '../../records/request-counts.js';

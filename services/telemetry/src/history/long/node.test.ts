@@ -3,7 +3,7 @@ import { gaugeNamed } from '../history.fixture.js';
 import { dayMs, hourMs, VirtualMachine } from './long-history.fixture.js';
 import { longHistoryFeature } from './node.js';
 import { longKinds, type LongRecap, longSpans } from '../format/long-recap.js';
-import { contextOf } from '../../../../monitor/src/core/context.fixture.js';
+import { contextOf } from '../../../../monitor/src/core/feature/context.fixture.js';
 
 const metric = 'system.cpu.utilization';
 const startMs = Date.UTC(2026, 0, 1);

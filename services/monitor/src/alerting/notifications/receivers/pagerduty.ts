@@ -6,7 +6,7 @@
 import { type MessageContext, type MessageItem, rowsOf, sentenceOf, severityOf } from '../message.js';
 import { present } from '../presentation.js';
 import { jsonRequest, type Receiver } from '../receiver.js';
-import type { ReceiverRequest } from '../../../core/receiver-transport.js';
+import type { ReceiverRequest } from '../../../core/feature/receiver-transport.js';
 import { keyOf } from '../told-counts.js';
 
 const maxSummaryCharacters = 1_024;

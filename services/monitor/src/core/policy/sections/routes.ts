@@ -1,7 +1,7 @@
 /** The section `routes` of the policy, which says which incidents a receiver gets. Other receivers get all incidents. */
 import type { Finding } from '@starling/contract';
 import { formatDuration, readDuration } from '@starling/runtime';
-import type { FaultClass } from '../../finding-kind.js';
+import type { FaultClass } from '../../findings/finding-kind.js';
 import { maxReceivers, receiverNamePattern } from '../../../records/notification-records.js';
 import { type DocumentNode, InvalidValue, itemsOf, knownFieldsOf, textOf, textsOf } from '../document.js';
 import { rejectOwnerFields } from '../owner-selector.js';

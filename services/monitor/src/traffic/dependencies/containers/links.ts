@@ -1,7 +1,7 @@
 /** The edges between the containers of one machine. The ports of containers can repeat, so such an edge leads to a unit. */
 import type { NodeId } from '@starling/gossip/format';
 import { type GraphSource, type Need, subjectId } from '../../../core/causes/subject.js';
-import type { FinderView, FindingDraft } from '../../../core/finder.js';
+import type { FinderView, FindingDraft } from '../../../core/findings/finder.js';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { containerStatesKind } from '../../../records/container-states.js';
 import { codecOf, field } from '@starling/telemetry/records/fields';

@@ -6,7 +6,7 @@
  *
  *     shop/proxy → shop/web → shop/db
  */
-import type { Feature, FeatureContext } from '../../../core/feature.js';
+import type { Feature, FeatureContext } from '../../../core/feature/feature.js';
 import { NamespaceOwners } from '../namespaces.js';
 import { namespaceEdgesFile } from '../stored.js';
 import type { Watcher } from '../watcher.js';

@@ -4,26 +4,26 @@
  */
 import { type Finding, isExpected, sortFindings } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import { conditionFindings } from './rules/findings.js';
-import { CauseSearch } from './causes/cause-search.js';
-import { Graph } from './causes/graph.js';
-import { groupFindings } from './causes/grouping.js';
-import { HarmSearch } from './causes/harm-search.js';
-import { withHarmsAndLeads } from './causes/leads.js';
-import { withFaultsOfMostMachines } from './causes/most-machines.js';
-import type { LoggedIncident } from './incidents/incident.js';
-import { IncidentLog } from './incidents/incident-log.js';
-import type { Problems } from './incidents/problem.js';
-import { ProblemTracker } from './incidents/tracker.js';
-import { watchedChecksOf } from './policy/removed-check.js';
-import type { ReviewStage, RunningFeature } from './feature.js';
-import type { FindingResults, Needs } from './needs.js';
+import { conditionFindings } from '../rules/findings.js';
+import { CauseSearch } from '../causes/cause-search.js';
+import { Graph } from '../causes/graph.js';
+import { groupFindings } from '../causes/grouping.js';
+import { HarmSearch } from '../causes/harm-search.js';
+import { withHarmsAndLeads } from '../causes/leads.js';
+import { withFaultsOfMostMachines } from '../causes/most-machines.js';
+import type { LoggedIncident } from '../incidents/incident.js';
+import { IncidentLog } from '../incidents/incident-log.js';
+import type { Problems } from '../incidents/problem.js';
+import { ProblemTracker } from '../incidents/tracker.js';
+import { watchedChecksOf } from '../policy/removed-check.js';
+import type { ReviewStage, RunningFeature } from '../feature/feature.js';
+import type { FindingResults, Needs } from '../feature/needs.js';
 import { currentViewOf, type FinderView, runFinders } from './finder.js';
 import { isAbsence, kindOf } from './finding-kinds.js';
 import { allExceptions, type ExceptionSwitch } from './exceptions.js';
 import { ViewTracker } from './view-tracker.js';
 import { withKubernetesClusters } from './finding-clusters.js';
-import { withOwners } from '../records/kubernetes/owners.js';
+import { withOwners } from '../../records/kubernetes/owners.js';
 
 type FindingSource = Pick<
   RunningFeature,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withoutInhibited } from '../../../../test/support/findings.js';
+import { withoutInhibited } from '../../../../../test/support/findings.js';
 import * as kindLists from './kind-lists.js';
 import { findingKinds } from './finding-kinds.js';
 import { completeFinding, type FindingDraft } from './finder.js';

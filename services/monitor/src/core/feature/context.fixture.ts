@@ -1,7 +1,7 @@
 /** A whole context for the test of one feature. A test names only the parts that matter to it. */
 import { createLog, readTable, type ValidSettingValues } from '@starling/runtime';
-import { MemoryHost } from '../../../telemetry/src/machine/memory-host.fixture.js';
-import { MemoryDirectory } from '../../../telemetry/src/feature/virtual-time.fixture.js';
+import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
+import { MemoryDirectory } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { BlindSpots } from '@starling/telemetry/records/blind-spots';
 import type { FeatureContext } from './feature.js';
 import type { NoSettings, SettingTable } from '@starling/telemetry/feature/feature';

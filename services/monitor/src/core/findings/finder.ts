@@ -16,13 +16,13 @@ import {
   withSubject,
 } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { type SubjectId, subjectId } from './causes/subject.js';
-import type { FinderView, NetworkSnapshot } from '../records/finder-view.js';
+import { type SubjectId, subjectId } from '../causes/subject.js';
+import type { FinderView, NetworkSnapshot } from '../../records/finder-view.js';
 import type { Phrases } from './finding-kind.js';
 import { kindOf } from './finding-kinds.js';
 import { derived } from '@starling/telemetry/records/derived';
-import { withExpiredCertificates } from '../records/expired-certificates.js';
-import { withPatience } from '../records/stalls.js';
+import { withExpiredCertificates } from '../../records/expired-certificates.js';
+import { withPatience } from '../../records/stalls.js';
 import { type Quiet, quietOf } from './quiet.js';
 
 export type { FinderView, NetworkSnapshot };

@@ -5,17 +5,17 @@
 import type { NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { Task } from '@starling/runtime';
-import type { FeatureContext } from './feature.js';
-import { agreeOnReports, membersByScope, watcherCount } from '../records/kubernetes/agreement.js';
-import { lastKnownMark } from '../records/kubernetes/report-texts.js';
-import type { Cluster, OpenCluster } from '../platform/kubernetes/cluster.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
+import { agreeOnReports, membersByScope, watcherCount } from '../../records/kubernetes/agreement.js';
+import { lastKnownMark } from '../../records/kubernetes/report-texts.js';
+import type { Cluster, OpenCluster } from '../../platform/kubernetes/cluster.js';
 import {
   keyOf,
   namingStates,
   type Report,
   type WatcherKind,
   type WatcherRecord,
-} from '../records/kubernetes/reports.js';
+} from '../../records/kubernetes/reports.js';
 
 export type LabelledNode = Pick<NodeStatus, 'id' | 'state' | 'labels' | 'ageSeconds'>;
 

@@ -1,7 +1,7 @@
 /** What a feature declares about each kind of finding that it reports. docs/develop/extending.md has an example. */
 import type { Statement } from '@starling/contract';
-import type { Rule } from './rules/rule.js';
-import type { SubjectType } from './causes/subject.js';
+import type { Rule } from '../rules/rule.js';
+import type { SubjectType } from '../causes/subject.js';
 import type { Quiet } from './quiet.js';
 
 /** The wording of a fault for one machine and for several: `['has a full disk', 'have full disks']`. */

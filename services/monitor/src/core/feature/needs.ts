@@ -5,19 +5,19 @@
 import type { Finding, Peer } from '@starling/contract';
 import type { MetricDefinition, NodeId } from '@starling/gossip';
 import type { ListServices, NodeServices as TelemetryServices } from '@starling/telemetry/feature/needs';
-import type { Probes } from '../platform/probes/probes.js';
-import type { Graph } from './causes/graph.js';
-import type { Subject } from './causes/subject.js';
-import type { ExceptionSwitch } from './exceptions.js';
+import type { Probes } from '../../platform/probes/probes.js';
+import type { Graph } from '../causes/graph.js';
+import type { Subject } from '../causes/subject.js';
+import type { ExceptionSwitch } from '../findings/exceptions.js';
 import type { FeatureContext } from './feature.js';
-import type { FinderView } from './finder.js';
-import type { LoggedIncident } from './incidents/incident.js';
-import type { Problems, Removal } from './incidents/problem.js';
+import type { FinderView } from '../findings/finder.js';
+import type { LoggedIncident } from '../incidents/incident.js';
+import type { Problems, Removal } from '../incidents/problem.js';
 import type { Links } from './links.js';
-import type { PolicyInForce } from './policy/policy.js';
+import type { PolicyInForce } from '../policy/policy.js';
 import type { ReceiverContext, ReceiverTransport } from './receiver-transport.js';
 import type { Explanation } from '@starling/telemetry/records/conditions';
-import type { Rule } from './rules/rules.js';
+import type { Rule } from '../rules/rules.js';
 
 type Available = FeatureContext & NodeServices & FindingResults & CoreOffers & ListServices;
 

@@ -1,0 +1,25 @@
+/** Re-exports every feature's list of causes (the kinds of findings that the feature can report). */
+export { clusterHealthKinds } from '../../kubernetes/cluster-health/kinds.js';
+export { conditionKinds } from '../rules/kinds.js';
+export { machineRuleKinds } from '../rules/machine-rules.js';
+export { coverageKinds } from '../../alerting/gaps/kinds.js';
+export { consumerKinds } from '../../host/consumers/kinds.js';
+export { containerKinds } from '../../kubernetes/pods/kinds.js';
+export { expectationKinds } from '../../host/expectations/kinds.js';
+export { dependencyKinds } from '../../traffic/dependencies/kinds.js';
+export { kubernetesMachineKinds } from '../../kubernetes/machines/kinds.js';
+export { membershipKinds } from '../../members/presence/kinds.js';
+export { meshKinds } from '../../members/links/kinds.js';
+export { nodeKinds } from './node-kinds.js';
+export { notificationKinds } from '../../alerting/notifications/kinds.js';
+export { resourceKinds } from '../../host/forecasts/kinds.js';
+export { restartKinds } from '../../members/restarts/kinds.js';
+export { revocationKinds } from '../../members/revocations/kinds.js';
+export { checkKinds } from '../../traffic/checks/kinds.js';
+export { requestKinds } from '../../traffic/requests/kinds.js';
+export { jobKinds } from '../../host/jobs/kinds.js';
+export { policyKinds } from '../policy/kinds.js';
+export { silenceKinds } from '../../alerting/silences/kinds.js';
+export { workloadKinds } from '../../kubernetes/workloads/kinds.js';
+export { examinationKinds } from '../../traffic/examination/kinds.js';
+export { dockerKinds } from '../../host/docker/kinds.js';
