@@ -65,6 +65,7 @@ const networkImports = [
   },
 ];
 
+const telemetry = 'services/telemetry/src';
 const monitor = 'services/monitor/src';
 
 export default tseslint.config(
@@ -181,12 +182,13 @@ export default tseslint.config(
     },
   })),
   {
-    files: [`${monitor}/**/*.ts`],
+    files: [`${telemetry}/**/*.ts`, `${monitor}/**/*.ts`],
     // These files implement the interfaces through which the features reach the machine and the network.
     ignores: [
       '**/*.{test,fixture}.ts',
-      `${monitor}/platform/{machine,probes}/**`,
-      `${monitor}/host/metrics/{mount-prober,platform,user-metrics,user-sources}.ts`,
+      `${telemetry}/machine/**`,
+      `${monitor}/platform/probes/**`,
+      `${telemetry}/measuring/{mount-prober,platform,user-metrics,user-sources}.ts`,
       `${monitor}/alerting/notifications/*-client.ts`,
     ],
     rules: {
@@ -212,10 +214,10 @@ export default tseslint.config(
   },
   {
     files: [
-      'services/monitor/src/**/{record,findings}.ts',
+      'services/{telemetry,monitor}/src/**/{record,findings}.ts',
       'services/monitor/src/{record-kind-list,record-kinds,status-findings}.ts',
       'services/monitor/src/core/findings/finder.ts',
-      'services/monitor/src/records/{record-kind,history/*recap}.ts',
+      'services/telemetry/src/{records/{record-kind,conditions},history/format/*recap}.ts',
     ],
     rules: {
       'no-restricted-globals': ['error', 'process', 'Buffer', 'setTimeout', 'setInterval', 'fetch'],

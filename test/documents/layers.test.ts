@@ -33,6 +33,8 @@ function brokenRuleOf(importer: string, imported: string): string | null {
   if (!areas.includes(folderOf(importer)) || !areas.includes(folderOf(imported))) return null;
   if (folderOf(importer) !== folderOf(imported)) return 'imports another area';
   if (features[0] === features[1] || features.every((feature) => probingFeatures.includes(feature))) return null;
+  // The folder `common` of an area has what several of its features share.
+  if (features[1].endsWith('/common')) return null;
   // The real requests of a site belong to its entrance.
   if (features[0] === 'traffic/requests' && probingFeatures.includes(features[1])) return null;
   return 'imports another feature';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { collectors } from '../../services/telemetry/src/measuring/telemetry.js';
 import { code, page, table } from './markdown.js';
 
-const folder = join(import.meta.dirname, '..', '..', 'services', 'monitor', 'src', 'host', 'metrics');
+const folder = join(import.meta.dirname, '..', '..', 'services', 'telemetry', 'src', 'measuring');
 
 export const meanings: Readonly<Record<string, string>> = {
   'system.cpu.utilization': 'Busy share of all CPUs since the last sample',

@@ -29,7 +29,7 @@ export const telemetryFeatures = listFeatures(features, async (start, node) => {
   // A lapse would become a finding, which such a node does not have. The replica logs the lapse.
   const noteLapse = (): void => undefined;
   await start.ephemeral({ retireSelf });
-  await start.revocations({ noteLapse, isRevoked, setRevoked });
+  await start.revocations({ noteLapse, setRevoked });
   await start.seeds({ noteLapse, setSeeds, dependentPeers });
   await start.traces({ nodesWithout });
   await start.signOuts({ noteLapse });

@@ -67,7 +67,7 @@ const declaration =
 
 /** Returns the files of the data directory that the sources declare, including files that only some nodes write. */
 export function declaredDataFiles(): string[] {
-  const sources = ['monitor', 'gossip', 'network', 'node']
+  const sources = ['gossip', 'network', 'telemetry', 'monitor', 'node']
     .map((service) => join(root, 'services', service, 'src'))
     .flatMap((folder) => filesIn(folder).map((name) => join(folder, name)))
     .filter((path) => !/\.(?:test|fixture)\.ts$/.test(path));

@@ -13,7 +13,7 @@ import { contextOf } from '../../../monitor/src/core/feature/context.fixture.js'
 const [relay, stolen] = [toyKey(1, 1), toyKey(1, 2)];
 
 /** Starts a list on a node that has only an engine and a filter of revocations. */
-async function startList(list: FeatureList, rig = new CoreRig()) {
+async function startList(list: FeatureList<unknown, NodeServices>, rig = new CoreRig()) {
   const revoked = new RevocationFilter();
   revoked.onChange((ids) => rig.feed({ type: 'revocations-changed', revoked: ids }));
   const base = { ...contextOf(), settings: { cluster: 'starling', telemetry: {} }, identity: { nodeId: rig.key.id } };
@@ -28,7 +28,7 @@ async function startList(list: FeatureList, rig = new CoreRig()) {
 async function servicesOf(rig: CoreRig): Promise<NodeServices> {
   const services: NodeServices[] = [];
   await startList(
-    listFeatures({}, async (_start, node) => (services.push(node), {})),
+    listFeatures({}, async (_start, node: NodeServices) => (services.push(node), {})),
     rig,
   );
   return services[0]!;
@@ -57,7 +57,7 @@ it('a node does not start if its list forgets to start a feature', async () => {
 it('a feature gets the context and its own needs, and no other service', async () => {
   let members: string[] = [];
   const needy: Feature<NoSettings, Needs<'dial'>> = { start: (context) => ((members = Object.keys(context)), {}) };
-  await startList(listFeatures({ needy }, async (start, { dial }) => (await start.needy({ dial }), {})));
+  await startList(listFeatures({ needy }, async (start, { dial }: NodeServices) => (await start.needy({ dial }), {})));
   expect(members.sort()).toEqual([...Object.keys(contextOf()), 'dial'].sort());
 });
 

@@ -2,8 +2,8 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Now } from '@starling/gossip';
 import { type StoredFile, TimerScheduler } from '@starling/runtime';
-import type { FeatureContext } from '@starling/monitor/core/feature/feature';
-import type { Needs, NodeServices } from '@starling/monitor/core/feature/needs';
+import type { FeatureContext } from './feature.js';
+import type { Needs, NodeServices } from './needs.js';
 import { openState, type State } from './state.js';
 
 export class VirtualTime {

@@ -5,7 +5,7 @@ import { expect, it, vi } from 'vitest';
 import { type StateDeclaration, stored } from '../feature/state.js';
 import { confirmedEntries } from '@starling/monitor/core/replicated/confirmed-entries';
 import { Handover, type HandoverOptions } from './handover.js';
-import { unused } from '../../../monitor/src/core/feature/context.fixture.js';
+import { unused } from '../feature/context.fixture.js';
 
 const file: StateDeclaration<unknown> = {
   name: 'words',

@@ -5,7 +5,7 @@
 import type { AsOf, Finding, NodeStatus } from '@starling/contract';
 import type { FeatureList, ListedFeature } from '@starling/telemetry/feature/feature-list';
 import type { Findings } from '@starling/monitor/core/findings/findings';
-import type { Needs } from '@starling/monitor/core/feature/needs';
+import type { Needs, NodeServices } from '@starling/monitor/core/feature/needs';
 import type { RunningFeature } from '@starling/monitor/core/feature/feature';
 import { nodeFeatures } from '@starling/monitor/node-features';
 import { withdrawalsKind } from '../../../../services/monitor/src/core/rules/withdrawals.js';
@@ -83,7 +83,7 @@ export async function record(scenario: Scenario): Promise<Recording> {
 class Recorder {
   readonly frames: Frame[] = [];
   /** The node's features, each wrapped, and a last feature that sees the result of the stage `merge`. */
-  readonly features: FeatureList<Findings>;
+  readonly features: FeatureList<Findings, NodeServices>;
   #offers: Partial<Needs<'policy' | 'rule'>> = {};
   readonly #drafts = new Map<string, readonly FindingDraft[]>();
   readonly #parts = new Map<string, GraphPart>();
@@ -98,7 +98,7 @@ class Recorder {
       ([name, feature]) => [name, this.#wrap(name, feature)] as const,
     );
     this.features = {
-      features: { ...Object.fromEntries(wrapped), recorder: { start: () => ({ review }) } },
+      features: { ...Object.fromEntries(wrapped), recorder: { start: (): RunningFeature => ({ review }) } },
       connect: async (start, node, findings) => {
         const offers = await nodeFeatures.connect(start, node, findings);
         await start['recorder']?.();
@@ -114,8 +114,8 @@ class Recorder {
     };
     return {
       ...feature,
-      start: async (context) => {
-        const running = await feature.start(context);
+      start: async (context): Promise<RunningFeature> => {
+        const running: RunningFeature & { readonly offers?: object } = await feature.start(context);
         const { findings, graph, offers } = running;
         this.#offers = { ...this.#offers, ...offers };
         return {

@@ -2,7 +2,8 @@ import { expect, it, vi } from 'vitest';
 import { readSinks } from './addresses.js';
 import { startWelcome } from './welcome.js';
 import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
-import { contextOf, unused } from '../../core/feature/context.fixture.js';
+import { contextOf } from '../../core/feature/context.fixture.js';
+import { unused } from '../../../../telemetry/src/feature/context.fixture.js';
 
 const records: Record<string, unknown> = {
   entrances: {

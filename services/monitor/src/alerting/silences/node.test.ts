@@ -2,7 +2,8 @@ import type { ApiClient, Finding, NodeStatus, RouteHandlers } from '@starling/co
 import type { ReplicatedEntry } from '@starling/gossip/format';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
-import { contextOf, unused } from '../../core/feature/context.fixture.js';
+import { contextOf } from '../../core/feature/context.fixture.js';
+import { unused } from '../../../../telemetry/src/feature/context.fixture.js';
 import { allExceptions } from '../../core/findings/exceptions.js';
 import type { PolicyInForce } from '../../core/policy/policy.js';
 import { finderViewOf } from '../../core/findings/finder.js';

@@ -1,72 +1,18 @@
-/** A whole context for the test of one feature. A test names only the parts that matter to it. */
-import { createLog, readTable, type ValidSettingValues } from '@starling/runtime';
-import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
-import { MemoryDirectory } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
-import { BlindSpots } from '@starling/telemetry/records/blind-spots';
-import type { FeatureContext } from './feature.js';
-import type { NoSettings, SettingTable } from '@starling/telemetry/feature/feature';
+/** A whole context for the test of one feature of the monitor, on a machine outside Kubernetes unless the test says otherwise. */
+import type { NoSettings } from '@starling/telemetry/feature/feature';
+import {
+  contextOf as telemetryContextOf,
+  type ContextParts as TelemetryParts,
+} from '../../../../telemetry/src/feature/context.fixture.js';
+import type { MemoryDirectory } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
+import type { FeatureContext, OwnMachine } from './feature.js';
 
-type Nested = 'self' | 'machine' | 'network';
+export type ContextParts<Settings> = TelemetryParts<Settings> & { readonly machine?: Partial<OwnMachine> };
 
-export type ContextParts<Settings> = Partial<Omit<FeatureContext<Settings>, Nested>> & {
-  readonly [Name in Nested]?: Partial<FeatureContext[Name]>;
-};
-
-const silentLog = createLog({ level: 'silent', format: 'json' }, { write: () => undefined });
-
-/** Returns the context of a node `self` that has no peers, on an empty machine with the time of `directory`. */
 export function contextOf<Settings = NoSettings>(
   parts: ContextParts<Settings> = {},
-  directory = new MemoryDirectory(new MemoryHost().time),
+  directory?: MemoryDirectory,
 ): FeatureContext<Settings> {
-  const { time, state } = directory;
-  const { settings = {} as Settings, self: { id = 'self', name = id } = {}, clock = time } = parts;
-  return {
-    settings,
-    publish: () => undefined,
-    blindSpots: new BlindSpots(() => undefined),
-    clock,
-    scheduler: time.scheduler,
-    isIdle: () => false,
-    guard: (work) => void work(),
-    state,
-    random: () => 0.5,
-    log: silentLog,
-    ...parts,
-    self: {
-      id,
-      name,
-      cluster: 'starling',
-      version: '1',
-      labels: () => ({}),
-      sign: () => new Uint8Array(64),
-      certificate: () => ({ notBeforeMs: 0, notAfterMs: 8e15 }),
-      ...parts.self,
-    },
-    machine: { ...new MemoryHost(time).open(), cluster: () => null, ...parts.machine },
-    network: {
-      asOf: () => ({ node: id, name, time: new Date(clock.now().wallMs).toISOString() }),
-      statuses: () => [],
-      nodeCount: () => 1,
-      metrics: () => ({}),
-      record: () => undefined,
-      onRecord: () => undefined,
-      lostPeersOf: () => [],
-      predecessor: () => null,
-      ...parts.network,
-    },
-  };
-}
-
-/** Returns the default settings of a feature, with some values replaced. */
-export function settingsOf<Table extends SettingTable>(
-  { settings }: { readonly settings?: Table },
-  values: Partial<ValidSettingValues<Table>> = {},
-): ValidSettingValues<Table> {
-  return { ...readTable(settings ?? {}, {}, [], /^$/).values, ...values } as ValidSettingValues<Table>;
-}
-
-/** Stands for a need that the test does not use. */
-export function unused(): never {
-  throw new Error('The test does not provide this function.');
+  const context = telemetryContextOf(parts, directory);
+  return { ...context, machine: { cluster: () => null, ...context.machine } };
 }

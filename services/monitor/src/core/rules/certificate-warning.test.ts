@@ -3,7 +3,8 @@ import { certificateReading, expiryFactsOf, gatewayCertificateReading, readValid
 import { conditionsFeature } from './node.js';
 import { conditionsKind } from '@starling/telemetry/records/conditions';
 import type { RunningFeature } from '../feature/feature.js';
-import { contextOf, settingsOf } from '../feature/context.fixture.js';
+import { contextOf } from '../feature/context.fixture.js';
+import { settingsOf } from '../../../../telemetry/src/feature/context.fixture.js';
 
 const dayMs = 86_400_000;
 const notAfterMs = Date.UTC(2036, 11, 23, 14, 30);

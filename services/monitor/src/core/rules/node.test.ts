@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { contextOf, settingsOf } from '../feature/context.fixture.js';
+import { contextOf } from '../feature/context.fixture.js';
+import { settingsOf } from '../../../../telemetry/src/feature/context.fixture.js';
 import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
 import { MemoryDirectory } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { conditionsFeature } from './node.js';

@@ -1,5 +1,6 @@
 /** Starts the membership feature of a node without a policy. */
-import { contextOf, type ContextParts, settingsOf, unused } from '../../core/feature/context.fixture.js';
+import { contextOf, type ContextParts } from '../../core/feature/context.fixture.js';
+import { settingsOf, unused } from '../../../../telemetry/src/feature/context.fixture.js';
 import type { RunningFeature } from '../../core/feature/feature.js';
 import { membershipFeature } from './node.js';
 

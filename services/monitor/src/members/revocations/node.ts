@@ -7,7 +7,7 @@ import type { Needs } from '../../core/feature/needs.js';
 import { quietIf } from '../../core/findings/quiet.js';
 import { revocationsFeature } from '@starling/telemetry/members/revocations/node';
 
-type OwnNeeds = Needs<'noteLapse' | 'nodesWithout' | 'isRevoked' | 'setRevoked'>;
+type OwnNeeds = Needs<'noteLapse' | 'isRevoked' | 'setRevoked'>;
 
 export const reportedRevocationsFeature: Feature<typeof operatorKeySettings, OwnNeeds> = {
   settings: operatorKeySettings,

@@ -1,6 +1,7 @@
 import type { NodeStatus } from '@starling/contract';
 import { beforeEach, expect, it } from 'vitest';
-import { contextOf, unused } from '../../core/feature/context.fixture.js';
+import { contextOf } from '../../core/feature/context.fixture.js';
+import { unused } from '../../../../telemetry/src/feature/context.fixture.js';
 import { changeHandlers } from './handlers.js';
 import { type JournalEntry, journalKind, type JournalRecord, makeChange } from './record.js';
 

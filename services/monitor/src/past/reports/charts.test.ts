@@ -1,7 +1,8 @@
 import type { CheckResult } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
-import { contextOf, unused } from '../../core/feature/context.fixture.js';
+import { contextOf } from '../../core/feature/context.fixture.js';
+import { unused } from '../../../../telemetry/src/feature/context.fixture.js';
 import { type ChartSources, readCharts } from './charts.js';
 import { reportLimits } from './kept.js';
 

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { contextOf, unused } from '../../core/feature/context.fixture.js';
+import { contextOf } from '../../core/feature/context.fixture.js';
+import { unused } from '../../../../telemetry/src/feature/context.fixture.js';
 import type { LoggedIncident } from '../../core/incidents/incident.js';
 import { completeFinding } from '../../core/findings/finder.js';
 import { Graph } from '../../core/causes/graph.js';

@@ -3,7 +3,8 @@ import type { ExpectedPort } from '../../records/entrances/declaration.js';
 import { MachineEntrances } from './machine.js';
 import { sourceSettings } from './node.js';
 import type { Machine } from '@starling/telemetry/machine/machine';
-import { contextOf, settingsOf, unused } from '../../core/feature/context.fixture.js';
+import { contextOf } from '../../core/feature/context.fixture.js';
+import { settingsOf, unused } from '../../../../telemetry/src/feature/context.fixture.js';
 
 export interface MachineParts {
   /** A text that begins with `-> ` is a link. Null stands for a file or folder that is closed to the node. */

@@ -4,7 +4,8 @@ import type { EntranceList } from '../../records/entrances/record.js';
 import type { ProbeRequest } from '../../platform/probes/probes.js';
 import { ingress, service, sitesOf } from './cluster.fixture.js';
 import { OwnEntrances, type OwnEntrancesOptions } from './own-entrances.js';
-import { contextOf, type ContextParts, unused } from '../../core/feature/context.fixture.js';
+import { contextOf, type ContextParts } from '../../core/feature/context.fixture.js';
+import { unused } from '../../../../telemetry/src/feature/context.fixture.js';
 import type { EntranceSource } from '../../records/entrances/declaration.js';
 
 function startEntrances(

@@ -3,7 +3,7 @@ import { gaugeNamed } from '../history.fixture.js';
 import { dayMs, hourMs, VirtualMachine } from './long-history.fixture.js';
 import { longHistoryFeature } from './node.js';
 import { longKinds, type LongRecap, longSpans } from '../format/long-recap.js';
-import { contextOf } from '../../../../monitor/src/core/feature/context.fixture.js';
+import { contextOf } from '../../feature/context.fixture.js';
 
 const metric = 'system.cpu.utilization';
 const startMs = Date.UTC(2026, 0, 1);
@@ -27,7 +27,7 @@ async function startAgainAfter(firstRunMs: number) {
   };
   const clock = { now: () => ({ monotonicMs: 0, wallMs: machine.wallMs }) };
   const context = contextOf({ self: { id: 'cd'.repeat(32) }, network, clock });
-  const running = await longHistoryFeature.start({ ...context, storage: () => machine.file, policy: () => null });
+  const running = await longHistoryFeature.start({ ...context, storage: () => machine.file, customMetrics: () => [] });
   running.onRecorded?.([], false);
   return { search: network.predecessor, oldestMean: running.offers.ownLongHistory('month').series[0]?.means[0] };
 }
