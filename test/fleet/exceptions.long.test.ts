@@ -3,7 +3,6 @@
  * STARLING_TEST_WITHOUT switches an exception off.
  */
 import { expect, it } from 'vitest';
-import { incidentLabelOf } from '../../services/monitor/src/core/incidents/problem.js';
 import { MadeUpCluster } from './rig/cluster.js';
 import { Fleet } from './rig/fleet.js';
 import { hosts } from './rig/layouts.js';
@@ -11,6 +10,7 @@ import type { ServiceSpec } from './rig/service.js';
 import { clusterScenarioOf } from './search/cluster/generator.js';
 import { expectRightAnswers } from './search/expect.js';
 import { scenarioOf } from './search/generator.js';
+import { incidentLabelOf } from '@starling/contract';
 
 const app: ServiceSpec = { name: 'app', ports: [80], calls: ['host-3:5432'] };
 const database: ServiceSpec = { name: 'postgresql', ports: [5_432] };

@@ -8,6 +8,14 @@ export function incidentIdOf(key: string, startMs: number): string {
   return `${hashOf(key)}-${Math.max(0, Math.floor(startMs / 1_000))}`;
 }
 
+/**
+ * Returns the value of the label `incident` for Alertmanager and Prometheus. The label omits the time of an incident's
+ * id, since nodes see a start a few seconds apart, and alerts with different labels would not be deduplicated.
+ */
+export function incidentLabelOf(causeKey: string): string {
+  return hashOf(causeKey);
+}
+
 /** Returns the id of the incident of a present finding, which is the id in its messages. `now` is ISO 8601. */
 export function incidentIdOfFinding(
   { key, since, incident }: Pick<Finding, 'key' | 'since' | 'incident'>,

@@ -3,12 +3,12 @@ import {
   type Finding,
   type FindingGroup,
   groupByIncident,
+  incidentLabelOf,
   kubernetesClusterOf,
   type NodeSummary,
   printable,
   raisesAlert,
 } from '@starling/contract';
-import { incidentLabelOf } from '@starling/monitor/core/incidents/problem';
 import {
   familyName,
   formatLabels,

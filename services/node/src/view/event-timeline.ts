@@ -1,7 +1,6 @@
 import { type Absence, type NodeStatus, timeOf, type TimelineEvent } from '@starling/contract';
 import { ClockSteps } from '@starling/telemetry/machine/clock-steps';
-import { describeRestart } from '@starling/monitor/members/restarts/findings';
-import type { Restart } from '@starling/telemetry/records/restarts';
+import { describeRestart, type Restart } from '@starling/telemetry/records/restarts';
 import type { EngineEvent, MemberState, NodeId, Now, RejectionReason } from '@starling/gossip';
 
 export const timelineLimits = {

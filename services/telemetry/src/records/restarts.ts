@@ -50,3 +50,8 @@ export const restartsKind: RecordKind<readonly Restart[]> = {
     return reader.failed ? null : restarts.slice(-maxRestarts);
   },
 };
+
+export function describeRestart({ isAfterCrash, isAfterBoot }: Restart): string {
+  if (isAfterBoot) return `the machine rebooted${isAfterCrash ? ' without a shutdown' : ''}`;
+  return `only the node restarted${isAfterCrash ? ', after a crash' : ''}`;
+}

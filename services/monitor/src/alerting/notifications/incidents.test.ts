@@ -1,8 +1,7 @@
 /** These tests check that a cause and its victims are one message for people, and stay single findings for programs. */
-import { type Finding, happened, inState } from '@starling/contract';
+import { type Finding, happened, incidentLabelOf, inState } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
-import { incidentLabelOf } from '../../core/incidents/problem.js';
 import { notificationsKind } from '../../records/notification-records.js';
 import { linesOf } from './message.js';
 import { type FakeReceiver, SenderNetwork } from './notifier.fixture.js';

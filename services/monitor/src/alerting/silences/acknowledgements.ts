@@ -8,6 +8,7 @@ import {
   type Finding,
   type FindingGroup,
   groupByIncident,
+  incidentLabelOf,
   parseIncidentId,
   printable,
   ProblemError,
@@ -15,7 +16,6 @@ import {
   startMsOf,
 } from '@starling/contract';
 import type { EntryDraft, ReplicatedEntry } from '@starling/gossip/format';
-import { incidentLabelOf } from '../../core/incidents/problem.js';
 import type { Needs } from '../../core/feature/needs.js';
 import { finderViewOf } from '../../core/findings/finder.js';
 import { isHarm, kindOf } from '../../core/findings/finding-kinds.js';

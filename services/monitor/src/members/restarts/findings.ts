@@ -3,7 +3,7 @@ import { factsOf, type Finding, formatRoundSpan, formatSpan, type NodeStatus, st
 import { isAbsence } from '../../core/findings/finding-kinds.js';
 import { type FinderView, type FindingDraft, withText } from '../../core/findings/finder.js';
 import { findRestartLoop } from '../../core/findings/restart-loop.js';
-import { type Restart, restartsKind } from '@starling/telemetry/records/restarts';
+import { describeRestart, type Restart, restartsKind } from '@starling/telemetry/records/restarts';
 
 const minuteMs = 60_000;
 /** Three crashes of a node within this time count as a crash loop. */
@@ -16,11 +16,6 @@ const quickLoopMs = minuteMs;
  */
 const holdPeriods = 3;
 const minHoldMs = 2 * minuteMs;
-
-export function describeRestart({ isAfterCrash, isAfterBoot }: Restart): string {
-  if (isAfterBoot) return `the machine rebooted${isAfterCrash ? ' without a shutdown' : ''}`;
-  return `only the node restarted${isAfterCrash ? ', after a crash' : ''}`;
-}
 
 export function crashLoopFindings({
   asOf,

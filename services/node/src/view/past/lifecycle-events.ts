@@ -3,9 +3,8 @@
  * same events.
  */
 import { printable, type TimelineEvent } from '@starling/contract';
-import { describeRestart } from '@starling/monitor/members/restarts/findings';
 import type { Incident } from '@starling/telemetry/history/format/recap';
-import type { Restart } from '@starling/telemetry/records/restarts';
+import { describeRestart, type Restart } from '@starling/telemetry/records/restarts';
 
 /**
  * Tolerance when matching an observed outage with the node's own record of it. That record is exact only to about a

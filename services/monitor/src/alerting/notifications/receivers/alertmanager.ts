@@ -1,7 +1,6 @@
 /** Sends alerts to Alertmanager's API v2. Labels identify an alert there, so all nodes must set the same labels. */
-import { describeFinding, linesOfRow } from '@starling/contract';
+import { describeFinding, incidentLabelOf, linesOfRow } from '@starling/contract';
 import { alertNameOf } from '../alert-name.js';
-import { incidentLabelOf } from '../../../core/incidents/problem.js';
 import { linkOf, type MessageContext, type MessageItem, rowsOf, sentenceOf } from '../message.js';
 import { present } from '../presentation.js';
 import { jsonRequest, type Receiver } from '../receiver.js';
