@@ -135,7 +135,6 @@ async function startParts(base: NodeBase, mode: NodeMode, unsaved: UnsavedFiles,
   onStop(() => kubernetes?.stop());
 
   const { registry } = endpoint.metrics;
-  const { engine, driver, memory, revoked } = member;
   runningMode = await mode.start(base, features, { member, view, labels, certificates, registry }, onStop);
   const { findings, checks } = runningMode;
 
@@ -144,12 +143,12 @@ async function startParts(base: NodeBase, mode: NodeMode, unsaved: UnsavedFiles,
       view,
       findings,
       handlers: features.handlers,
-      dismiss: (ids, areRunning) => memory.dismiss(ids, areRunning),
-      onViewed: (node) => driver.feed({ type: 'node-watched', node }),
-      onRead: () => driver.feed({ type: 'network-watched' }),
+      dismiss: (nodes, areRunning) => member.submit({ type: 'members-dismissed', nodes, areRunning }),
+      onViewed: (node) => member.submit({ type: 'node-watched', node }),
+      onRead: () => member.submit({ type: 'network-watched' }),
       showsConnectionsToMembers: settings.api.connectionsForMembers,
       allowsActionsOfMembers: settings.api.actionsForMembers,
-      revoked,
+      revoked: member.revoked,
       listen: settings.api.listen,
       tls: () => (settings.api.plaintext ? null : certificates.current()),
       cluster: settings.cluster,
@@ -163,8 +162,7 @@ async function startParts(base: NodeBase, mode: NodeMode, unsaved: UnsavedFiles,
     view,
     findings,
     certificates,
-    engine,
-    driver,
+    member,
     api,
     measuring,
     checks: () => checks?.() ?? [],
@@ -173,7 +171,7 @@ async function startParts(base: NodeBase, mode: NodeMode, unsaved: UnsavedFiles,
   // The member starts last and stops first, so that nothing delays its leave messages.
   await member.start(() => api.reload());
   onStop(() => member.stop());
-  onStop(platform.watchRetirementRequest(base, () => driver.retireWithFarewell()));
+  onStop(platform.watchRetirementRequest(base, () => member.submit({ type: 'retirement-planned' })));
   log.info(
     {
       node: identity.nodeId,

@@ -6,6 +6,8 @@ import { encodeBundleReferences, kinds } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
 import { bundleOf, CoreRig, firstBundleOf, toyKey } from '../../../../test/support/core-rig.js';
 import { RevocationFilter } from '../../../network/src/certificates/revoked.js';
+import type { LocalMember } from '../../../network/src/local-member.js';
+import { memberOf } from '../../../network/src/member.js';
 import type { NodeBase } from './base.js';
 import { type FeatureDependencies, RunningFeatures } from './features.js';
 import { contextOf } from '../../../monitor/src/core/feature/context.fixture.js';
@@ -17,7 +19,7 @@ async function startList(list: FeatureList<unknown, NodeServices>, rig = new Cor
   const revoked = new RevocationFilter();
   revoked.onChange((ids) => rig.feed({ type: 'revocations-changed', revoked: ids }));
   const base = { ...contextOf(), settings: { cluster: 'starling', telemetry: {} }, identity: { nodeId: rig.key.id } };
-  const dependencies = { member: { engine: rig.engine, revoked }, certificates: {} };
+  const dependencies = { member: memberOf({ engine: rig.engine, revoked } as LocalMember), certificates: {} };
   const running = new RunningFeatures();
   const evaluated: RunningFeature[] = [];
   const evaluator = { add: (feature: RunningFeature, index: number) => void evaluated.splice(index, 0, feature) };

@@ -46,7 +46,7 @@ export class RunningFeatures {
     const { identity, clock, scheduler, storage, log } = base;
     const publisher = new RecordPublisher({
       kinds: recordKinds,
-      submit: (records) => dependencies.member.driver.feed({ type: 'records-submitted', records }),
+      submit: (records) => dependencies.member.submit({ type: 'records-submitted', records }),
     });
     const context = featureContext(base, dependencies, publisher);
     const names = Object.keys(list.features);
@@ -125,7 +125,7 @@ function featureContext(
       sign: identity.sign,
       certificate: certificates.current,
       renewalObstacle: certificates.renewalObstacle,
-      startError: () => member.startError(),
+      startError: () => member.state.startError(),
     },
     machine: {
       ...base.machine,
@@ -136,7 +136,7 @@ function featureContext(
     publish,
     blindSpots,
     clock: { now: () => clock.now(), errorMs: () => view.clockErrorMs() },
-    isIdle: () => member.engine.isIdle(),
+    isIdle: () => member.state.isIdle(),
     random,
     log,
   };
@@ -149,38 +149,34 @@ function nodeServices(
   running: readonly RunningFeature[],
 ): NodeServices {
   const { settings } = base;
-  const { driver, engine, memory, revoked } = member;
+  const { records, state } = member;
   return {
-    isWatched: () => engine.isWatched(),
-    nodesWithout: (kindOrCapability) => engine.nodesWithout(kindOrCapability),
+    isWatched: () => state.isWatched(),
+    nodesWithout: (kindOrCapability) => records.nodesWithout(kindOrCapability),
     startBlindSpots: (surroundings, saved) => blindSpots.start(surroundings, saved),
     history: (range, only) => view.history(range, only),
     withSignedIncidents: (logged) => view.incidents(logged),
     explanations: (...condition) => running.flatMap((feature) => feature.explainCondition?.(...condition) ?? []),
-    retire: (nodes) => memory.dismiss(nodes),
-    retireSelf: () => driver.retireWithFarewell(),
-    // The engine knows the keys of nodes, but never counts this node as revoked.
-    isRevoked: (id) => revoked.hasNode(id) || revoked.hasKey(id) || engine.isRevoked(id),
-    removalOf: (id) => {
-      if (revoked.hasNode(id) || engine.isRevoked(id)) return 'revoked';
-      const departure = memory.departureOf(id);
-      return departure && (departure.isDismissed ? 'forgotten' : 'left');
-    },
-    setRevoked: (ids) => revoked.replace(ids),
-    setSeeds: (list) => member.setSeeds(list),
-    dependentPeers: () => engine.statistics().dependentPeers,
-    dial: (host) => driver.feed({ type: 'dial-wanted', address: formatHostPort({ host, port: settings.listen.port }) }),
+    retire: (nodes) => member.submit({ type: 'members-dismissed', nodes }),
+    retireSelf: () => member.submit({ type: 'retirement-planned' }),
+    isRevoked: (id) => records.isRevoked(id),
+    removalOf: (id) => (records.isRevoked(id) ? 'revoked' : records.departureOf(id)),
+    setRevoked: (revoked) => member.submit({ type: 'revocations-signed', revoked }),
+    setSeeds: (list) => member.submit({ type: 'seeds-signed', list }),
+    dependentPeers: () => state.statistics().dependentPeers,
+    dial: (host) =>
+      member.submit({ type: 'dial-wanted', address: formatHostPort({ host, port: settings.listen.port }) }),
     lookForCause: (subjects) => running.forEach((feature) => feature.lookForCause?.(subjects)),
     probes: base.probes,
-    links: linksOf(base, driver, certificates),
-    connections: () => ({ isBehindRouter: engine.statistics().isBehindRouter, peers: view.peers() }),
+    links: linksOf(base, member, certificates),
+    connections: () => ({ isBehindRouter: state.statistics().isBehindRouter, peers: view.peers() }),
     openReceiverTransport: base.openReceiverTransport,
     storage: base.storage,
     blockStorage: base.blockStorage,
     beginLongLoop: base.beginLongLoop,
     questions: {
-      ask: (question) => driver.feed({ type: 'question-submitted', ...question }),
-      answer: (question, payload) => driver.feed({ type: 'answer-submitted', question, payload }),
+      ask: (question) => member.submit({ type: 'question-submitted', ...question }),
+      answer: (question, payload) => member.submit({ type: 'answer-submitted', question, payload }),
     },
     registry,
   };

@@ -2,7 +2,7 @@
 import { recordKinds } from '@starling/monitor/record-kind-list';
 import { longKinds } from '@starling/telemetry/history/format/long-recap';
 import type { EngineEvent, Now } from '@starling/gossip';
-import { type Application, type CertificateSource, LocalMember } from '@starling/network';
+import { type Application, type CertificateSource, createMember, type Member } from '@starling/network';
 import type { Kubernetes } from '../kubernetes/kubernetes.js';
 import { EventLog, logKeyUse } from '../metrics/event-log.js';
 import { IsolationLog } from '../metrics/isolation-log.js';
@@ -23,7 +23,7 @@ export interface GossipOptions {
 
 export interface Gossip {
   /** The member has not started yet. */
-  readonly member: LocalMember;
+  readonly member: Member;
   readonly view: NetworkState;
   readonly kubernetes: Kubernetes | null;
 }
@@ -37,11 +37,11 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
     isTelemetryOnly: settings.isTelemetryOnly,
     firstStartedAtMs: identity.keyCreatedAtMs,
     clock,
-    sampleIntervalMs: () => engine.sampleIntervalMs(),
-    bundlesOf: (id) => engine.shownBundlesOf(id),
-    peerStatistics: (connection) => driver.transport?.statistics(connection) ?? null,
-    areSeedsUnresolved: () => member.hasSeeds() && driver.discovered.size === 0,
-    lacksRunningSeed: () => member.hasSeeds() && !engine.hasRunningSeed(),
+    sampleIntervalMs: () => member.state.sampleIntervalMs(),
+    bundlesOf: (id) => member.records.shownBundlesOf(id),
+    peerStatistics: (connection) => member.connections.statistics(connection),
+    areSeedsUnresolved: () => member.state.areSeedsUnresolved(),
+    lacksRunningSeed: () => member.state.lacksRunningSeed(),
     areSeedsRunningNodes: base.machine.host.system.container === 'pod' || base.kubernetesApi !== null,
     absenceOf: (podUid) => kubernetes?.absenceOf(podUid) ?? null,
     onClockChanged: (node, offsetSeconds) => {
@@ -53,7 +53,7 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
           `The clock of ${clockOwner} differs from the others: check its time synchronization (NTP)`,
         );
     },
-    hasDeparted: (node) => memory.departureOf(node) !== undefined,
+    hasDeparted: (node) => member.records.departureOf(node) !== undefined,
     onKeyUseChanged: (node, use) => logKeyUse(log, { node, isSelf: node === identity.nodeId, use }),
   });
   const kubernetes = startKubernetes(base, view);
@@ -71,7 +71,7 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
     () => view.asOf().waitingSince ?? null,
     () => view.node(view.asOf().node)?.certificateExpiredAt !== undefined,
   );
-  const member: LocalMember = new LocalMember(
+  const member: Member = createMember(
     { ...base, certificates, securedParts: (revoked) => base.platform.securedParts(base, certificates, revoked) },
     {
       // The sampler adds the metrics before the first sample.
@@ -96,6 +96,5 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
       },
     },
   );
-  const { engine, driver, memory } = member;
   return { member, view, kubernetes };
 }

@@ -1,8 +1,7 @@
 /** The metrics port. It opens first, so that probes and scrapes get answers while the node waits for its certificate. */
 import type { CheckInfo, Finding, NodeSummary } from '@starling/contract';
-import type { Engine } from '@starling/gossip';
 import type { MetricsPort } from '@starling/runtime/http';
-import { type CertificateSource, type Driver, withListenErrors } from '@starling/network';
+import { type CertificateSource, type Member, withListenErrors } from '@starling/network';
 import { checkExposition } from '../metrics/check-exposition.js';
 import { maxForeignFindings, selectFindings } from '../metrics/finding-selection.js';
 import { createMetrics, type Metrics } from '../metrics/metrics.js';
@@ -20,8 +19,7 @@ export interface StartedParts {
   readonly view: NetworkState;
   readonly findings: FindingsReader;
   readonly certificates: CertificateSource;
-  readonly engine: Engine;
-  readonly driver: Driver;
+  readonly member: Member;
   readonly api: Api;
   readonly measuring: Measuring;
   readonly checks: () => readonly CheckInfo[];
@@ -57,12 +55,12 @@ export class MetricsEndpoint {
       version,
       counts: () => this.#view.counts(),
       peers: () => this.#view.peers(),
-      transportCounters: () => this.#started?.driver.transport?.counters() ?? {},
-      transportGauges: () => this.#started?.driver.transport?.gauges() ?? null,
+      transportCounters: () => this.#started?.member.connections.counters() ?? {},
+      transportGauges: () => this.#started?.member.connections.gauges() ?? null,
       certificate: () => this.#started?.certificates.current() ?? null,
       sampleIntervalSeconds: () =>
-        this.#started?.engine.isIdle() === true
-          ? Math.max(this.#started.engine.measurementIntervalMs() / 1_000, this.#view.sampleIntervalSeconds())
+        this.#started?.member.state.isIdle() === true
+          ? Math.max(this.#started.member.state.measurementIntervalMs() / 1_000, this.#view.sampleIntervalSeconds())
           : this.#view.sampleIntervalSeconds(),
       clockOffsetSeconds: () => this.#view.self().clockOffsetSeconds ?? 0,
       unreadableRecords: () => this.#view.unreadable(),
@@ -133,7 +131,7 @@ export class MetricsEndpoint {
   #onNetworkScraped(client: string, onlyNode?: string): (node: NodeSummary) => NodeSummary['values'] {
     const view = this.#view;
     const { intervalMs, countersAtMs } = this.#rhythm.onScrape(`${client} ${onlyNode ?? ''}`, view.now().monotonicMs);
-    this.#started?.driver.feed({ type: 'network-scraped', intervalMs });
+    this.#started?.member.submit({ type: 'network-scraped', intervalMs });
     if (countersAtMs === null) return ({ values }) => values;
     const counters = view.countersSince(countersAtMs - maxSampleGapMs, onlyNode);
     return (node) => valuesAt(node, counters, countersAtMs);
