@@ -26,10 +26,9 @@ export default defineConfig({
   // Not by the export condition `source`: other packages have it too, for files that cannot be compiled here.
   resolve: {
     alias: {
-      // An alias also matches longer paths, so the longer name comes first.
-      '@starling/contract/basics': source('contract/src', 'basics'),
       '@starling/contract': source('contract/src'),
       '@starling/gossip/format': source('gossip/src/format'),
+      '@starling/runtime/basics': source('runtime/src/basics'),
       '@starling/verification': source('verification/src'),
     },
   },

@@ -1,5 +1,5 @@
 /** The words for what changed before a finding. They say "before" and never "because": Starling knows only the order. */
-import { printable } from './printable.js';
+import { printable } from '@starling/runtime/basics';
 import type { Finding } from './types.js';
 
 /** Returns `just before`, `4 min before` or `3 h before`. Both times are ISO 8601. */

@@ -1,5 +1,5 @@
 /** Writes texts into CSV files. */
-import { printable } from './printable.js';
+import { printable } from '@starling/runtime/basics';
 
 export const csvMediaType = 'text/csv; charset=utf-8';
 

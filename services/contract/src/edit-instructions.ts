@@ -1,7 +1,7 @@
 /** The command or the lines of YAML with which a person edits the policy where the web UI may not sign. */
+import { printable } from '@starling/runtime/basics';
 import { policyFieldsOf } from './mutes.js';
 import type { PolicyEdit, RuleFields } from './policy-edits.js';
-import { printable } from './printable.js';
 import type { PolicyResponse } from './routes/policy.js';
 
 /** How a person makes an edit that the gateway cannot make. */

@@ -1,9 +1,8 @@
 /** Findings in the words of page, terminal and messages. */
+import { groupBy, printable } from '@starling/runtime/basics';
 import { describeChangesBefore } from './change-text.js';
-import { groupBy } from './group-by.js';
 import { describeIncidentSentence } from './leads.js';
 import { describePerson, describeRequester, withSigner } from './person.js';
-import { printable } from './printable.js';
 import type { Finding, NodeStatus } from './types.js';
 
 /** The states of a node as page and terminal name them. */

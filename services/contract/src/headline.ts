@@ -1,4 +1,5 @@
 /** The state of the network in one sentence, for the page, the terminal and the title of the tab. */
+import { printable } from '@starling/runtime/basics';
 import { compareNames, listOf } from './finding-text.js';
 import {
   type FindingGroup,
@@ -10,7 +11,6 @@ import {
 } from './incident-groups.js';
 import { describeIncidentTitle, isOnlyLead } from './leads.js';
 import { formatCount } from './quantities.js';
-import { printable } from './printable.js';
 import { describeTitle } from './statement.js';
 import type { Finding, NodeStatus } from './types.js';
 import { withPlainZoneLabel } from './zones.js';

@@ -8,11 +8,11 @@
  *     Changed just before, on db-1: /srv/redis/current now points to v8   changed
  *     Way back, on db-1: ln -sfn v7 /srv/redis/current                    run
  */
+import { printable } from '@starling/runtime/basics';
 import { describeTimeBefore, rankedChangesOf } from './change-text.js';
 import type { FirstCommand } from './first-command.js';
 import { describeSurroundings } from './incident-groups.js';
 import { isOnlyLead, type Lead, maxLeadsInMessage } from './leads.js';
-import { printable } from './printable.js';
 import { describeBelowTitle, describeFinding, describeTitle, isOfUser, type WordedFinding } from './statement.js';
 import type { Finding } from './types.js';
 

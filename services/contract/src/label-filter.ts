@@ -1,5 +1,5 @@
 /** Reads a filter of labels, such as `service=shop/*,state="a,b"`, for the nodes, the command line and the web UI. */
-import { parseJson } from './parse-json.js';
+import { parseJson } from '@starling/runtime/basics';
 
 export interface LabelCondition {
   readonly label: string;

@@ -5,7 +5,7 @@
  *     shop is down, because redis on db-1 was killed (signal 9)
  *     shop is down; /etc/hosts was changed on web-1 just before
  */
-import { printable } from './printable.js';
+import { printable } from '@starling/runtime/basics';
 import { describeFinding, describeTitle, type WordedFinding } from './statement.js';
 import type { Finding } from './types.js';
 

@@ -1,5 +1,5 @@
+import { hostName, isLoopbackName } from '@starling/runtime/basics';
 import { describe, expect, it } from 'vitest';
-import { hostName, isLoopbackName } from './host-names.js';
 import { soleUri } from './names.js';
 
 describe('soleUri', () => {

@@ -2,9 +2,8 @@
  * The reasons why a finding sends no message. The terminal, the web UI, the report and the manual take their words from
  * this table. Never rename a reason, because programs read the names in the field `quietReasons` of a finding.
  */
-import { printable } from './printable.js';
+import { printable, minuteMs } from '@starling/runtime/basics';
 import type { Finding } from './types.js';
-import { minuteMs } from './times.js';
 
 interface Explanation {
   /** Why no message is sent, in one full sentence without Markdown. */

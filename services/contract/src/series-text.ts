@@ -1,6 +1,6 @@
 /** The answers about series as text, for the API, the web UI and the terminal. */
+import { groupBy } from '@starling/runtime/basics';
 import { csvCell } from './csv.js';
-import { groupBy } from './group-by.js';
 import { formatTimestamp } from './quantities.js';
 import type { IncompleteSpan, SeriesLine, SeriesMachines, SeriesResponse } from './routes/series.js';
 

@@ -1,8 +1,7 @@
 /** The summary of a span of time in the words of the web UI and the terminal, with local times. */
-import { printable } from './printable.js';
+import { printable, dayMs } from '@starling/runtime/basics';
 import { formatCount, formatSpan } from './quantities.js';
 import type { SummaryEntry, SummaryResponse } from './routes/summary.js';
-import { dayMs } from './times.js';
 
 const unambiguousAgeMs = 300 * dayMs;
 const messageTexts = {

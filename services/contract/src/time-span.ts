@@ -1,5 +1,5 @@
 /** Reads times and spans as people type them, such as `last night` or `friday 22:00 to 6am`, in the local time zone. */
-import { type Parsed, parseDuration, readTime } from './times.js';
+import { type Parsed, parseDuration, readTime } from '@starling/runtime/basics';
 
 /** Unix times. A moment has equal ends. */
 export interface Span {

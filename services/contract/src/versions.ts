@@ -1,8 +1,7 @@
 /** Which versions of Starling the nodes run, so that an operator sees which nodes still need an upgrade. */
+import { printable, groupBy } from '@starling/runtime/basics';
 import { compareNumerically, listOf } from './finding-text.js';
-import { printable } from './printable.js';
 import type { NodeSummary } from './types.js';
-import { groupBy } from './group-by.js';
 
 export interface VersionGroup {
   readonly version: string;

@@ -1,5 +1,5 @@
 /** Sentences about the nodes whose view is shown, for the page and the terminal. */
-import { printable } from './printable.js';
+import { printable } from '@starling/runtime/basics';
 import { stateWords } from './finding-text.js';
 import { formatCount } from './quantities.js';
 import type { Disagreement, Fallback } from './types.js';

@@ -5,14 +5,8 @@ import fastifyCompress from '@fastify/compress';
 import fastifyStatic from '@fastify/static';
 import { type GatewayStatus, type TrustResponse, paths, queries } from '@starling/contract';
 import type { HostPort, Log } from '@starling/runtime';
-import {
-  addStreamRoute,
-  createHttpApp,
-  ipPrefixesOf,
-  listen,
-  selectVictim,
-  webSocketCloseCodes,
-} from '@starling/runtime/http';
+import { addStreamRoute, createHttpApp, listen, webSocketCloseCodes } from '@starling/http';
+import { ipPrefixesOf, selectVictim } from '@starling/runtime/connections';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { type Access, addAccessCheck } from './access.js';
 import { addBrowserChecks, securityHeaders } from './browser-checks.js';

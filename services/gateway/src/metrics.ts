@@ -1,4 +1,4 @@
-import { type ProcessMetricsSources, type Registry, addScrapedMetric, createRegistry } from '@starling/runtime/http';
+import { type ProcessMetricsSources, type Registry, addScrapedMetric, createRegistry } from '@starling/http';
 import { Counter } from 'prom-client';
 
 export interface GatewayMetricsSources extends ProcessMetricsSources {

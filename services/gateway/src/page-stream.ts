@@ -1,5 +1,5 @@
 import type { GatewayMessage, UpstreamStatus } from '@starling/contract';
-import { WebSocketLiveness, webSocketCloseCodes } from '@starling/runtime/http';
+import { WebSocketLiveness, webSocketCloseCodes } from '@starling/http';
 import type { WebSocket } from 'ws';
 import { gatewayLimits } from './gateway-limits.js';
 

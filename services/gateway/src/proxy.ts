@@ -10,7 +10,7 @@ import {
   personHeader,
   problemMediaType,
 } from '@starling/contract';
-import { readerHeader, readerKeyOf } from '@starling/runtime/http';
+import { readerHeader, readerKeyOf } from '@starling/http';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Failover } from './failover.js';
 import { gatewayLimits } from './gateway-limits.js';

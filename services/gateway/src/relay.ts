@@ -1,4 +1,4 @@
-import { webSocketCloseCodes } from '@starling/runtime/http';
+import { webSocketCloseCodes } from '@starling/http';
 import type { RawData, WebSocket } from 'ws';
 import { gatewayLimits } from './gateway-limits.js';
 import type { PageStream } from './page-stream.js';

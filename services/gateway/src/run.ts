@@ -13,7 +13,7 @@ import {
   V8Tuning,
 } from '@starling/runtime';
 import { CertificateError } from '@starling/runtime/certificates';
-import { openMetricsPort } from '@starling/runtime/http';
+import { openMetricsPort } from '@starling/http';
 import closeWithGrace from 'close-with-grace';
 import { openAddressFile } from './address-file.js';
 import { readCertificates, watchCertificates } from './certificates.js';

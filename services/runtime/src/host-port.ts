@@ -1,6 +1,6 @@
 import { isIP, SocketAddress } from 'node:net';
 
-export { isLoopbackName } from '@starling/contract/basics';
+export { isLoopbackName } from './basics/index.js';
 
 export interface HostPort {
   /** An IP address, without brackets. */

@@ -1,5 +1,5 @@
 import { type DestinationStream, type Level, type Logger, pino, stdTimeFunctions } from 'pino';
-import { parseJson, printable } from '@starling/contract/basics';
+import { parseJson, printable } from './basics/index.js';
 
 export type Log = Logger;
 export type { Level };

@@ -2,7 +2,7 @@
  * State that a node keeps across restarts, in a JSON file of the data directory. This file loads and validates the
  * state, and saves the state when it has changed and when the node stops.
  */
-import { compileValidator, type Schema } from '@starling/contract/basics';
+import { compileValidator, type Schema } from './basics/index.js';
 import type { Scheduler } from './scheduler.js';
 import type { StoredFile, StoredFileOptions } from './stored-file.js';
 

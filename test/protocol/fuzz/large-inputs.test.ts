@@ -61,20 +61,30 @@ const readers: Readonly<Record<string, Reader>> = {
 function findReaders(): { name: string; url: string }[] {
   const services = join(import.meta.dirname, '..', '..', '..', 'services');
   const takesOneText = /^\s*(?:text|line|header|address): string[^,]*(?:,[^,]+ = [^,]+)*,?\s*$/;
-  return ['cli', 'contract', 'gateway', 'gossip', 'monitor', 'node', 'runtime', 'telemetry', 'verification'].flatMap(
-    (service) =>
-      filesIn(join(services, service, 'src'))
-        .filter((path) => /(?<!\.test|\.fixture)\.ts$/.test(path))
-        .flatMap((path) => {
-          const source = readFileSync(join(services, service, 'src', path), 'utf8');
-          const url = pathToFileURL(join(services, service, 'dist', path.replace(/ts$/, 'js'))).href;
-          return [...source.matchAll(/^export (?:async )?function\*? (\w+)\(([^]*?)\): (\S+)/gm)]
-            .filter(
-              ([, name = '', parameters = '', result = '']) =>
-                name in readers || (takesOneText.test(parameters) && !/^(?:void|Promise)/.test(result)),
-            )
-            .map(([, name = '']) => ({ name, url }));
-        }),
+  return [
+    'cli',
+    'contract',
+    'gateway',
+    'gossip',
+    'http',
+    'monitor',
+    'node',
+    'runtime',
+    'telemetry',
+    'verification',
+  ].flatMap((service) =>
+    filesIn(join(services, service, 'src'))
+      .filter((path) => /(?<!\.test|\.fixture)\.ts$/.test(path))
+      .flatMap((path) => {
+        const source = readFileSync(join(services, service, 'src', path), 'utf8');
+        const url = pathToFileURL(join(services, service, 'dist', path.replace(/ts$/, 'js'))).href;
+        return [...source.matchAll(/^export (?:async )?function\*? (\w+)\(([^]*?)\): (\S+)/gm)]
+          .filter(
+            ([, name = '', parameters = '', result = '']) =>
+              name in readers || (takesOneText.test(parameters) && !/^(?:void|Promise)/.test(result)),
+          )
+          .map(([, name = '']) => ({ name, url }));
+      }),
   );
 }
 

@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { apiRoutes, catchingUpHeader, healthCheckHeader, paths, ProblemError, soleUriOf } from '@starling/contract';
 import { parseSpiffeId } from '@starling/gossip';
-import { checkLoopbackHost, createHttpApp } from '@starling/runtime/http';
+import { checkLoopbackHost, createHttpApp } from '@starling/http';
 import type { NetworkReader } from '../network-reader.js';
 import { requireTrustedClient } from './client-identity.js';
 import { maySeeConnections, withoutConnections } from './connection-privacy.js';

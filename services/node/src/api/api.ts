@@ -5,7 +5,7 @@
 import { createServer, type Socket } from 'node:net';
 import { createSecureContext } from 'node:tls';
 import { isLoopbackName } from '@starling/contract';
-import { listenOn } from '@starling/runtime/http';
+import { listenOn } from '@starling/http';
 import type { ApiServer } from './api-server.js';
 import type { Api, ApiOptions } from './api-types.js';
 import { secureContext } from './secure-context.js';

@@ -1,6 +1,6 @@
 /** Serves the OpenAPI document. Few nodes are ever asked for the document, so its generator is loaded on first use. */
 import { paths } from '@starling/contract';
-import { schemaController } from '@starling/runtime/http';
+import { schemaController } from '@starling/http';
 import fastify, { type FastifyInstance, type RouteOptions } from 'fastify';
 
 /** The document describes the routes that are added after this call. */

@@ -11,7 +11,7 @@ import {
   seriesCsv,
   type SeriesResponse,
 } from '@starling/contract';
-import { addStreamRoute, type HttpApp, readerKeyOf } from '@starling/runtime/http';
+import { addStreamRoute, type HttpApp, readerKeyOf } from '@starling/http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { senderOf } from './client-identity.js';
 import { jsonBody } from './json-body.js';

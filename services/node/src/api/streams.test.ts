@@ -1,6 +1,6 @@
 import type { ChangesMessage, SnapshotMessage } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import type { WebSocket } from '@starling/runtime/http';
+import type { WebSocket } from '@starling/http';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeSocket } from '../../../../test/support/web-socket.js';
 import { findingsOfView } from '../../../../test/support/network-view.js';

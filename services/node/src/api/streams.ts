@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 
 import type { Now } from '@starling/gossip';
 import { chunksInSlices } from '@starling/runtime';
-import { WebSocketLiveness, type WebSocket, webSocketCloseCodes } from '@starling/runtime/http';
+import { WebSocketLiveness, type WebSocket, webSocketCloseCodes } from '@starling/http';
 import type { FindingsReader, NetworkReader } from '../network-reader.js';
 import { apiLimits } from './api-limits.js';
 import { FindingChanges } from './finding-changes.js';

@@ -1,7 +1,7 @@
 /** Prometheus metrics of this process. Metrics of the machine are in telemetry/. */
 import { type Counts, type Peer, tcpReasonTexts } from '@starling/contract';
 import { type EngineEvent, rejectionReasons, reportedLimits } from '@starling/gossip';
-import { type ProcessMetricsSources, type Registry, addScrapedMetric, createRegistry } from '@starling/runtime/http';
+import { type ProcessMetricsSources, type Registry, addScrapedMetric, createRegistry } from '@starling/http';
 import { timerDelays, type TransportGauges } from '@starling/network';
 import { Counter, Gauge, Histogram } from 'prom-client';
 import { addSourceMetrics, type MeasuredSource } from './source-metrics.js';

@@ -1,5 +1,5 @@
 /** Success and duration of each collector, mount, text file and exporter. Only this node exports them; they are not gossiped. */
-import type { Registry } from '@starling/runtime/http';
+import type { Registry } from '@starling/http';
 import { Gauge } from 'prom-client';
 
 export interface MeasuredSource {

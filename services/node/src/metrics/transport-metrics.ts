@@ -1,4 +1,4 @@
-import { type Registry, addScrapedMetric } from '@starling/runtime/http';
+import { type Registry, addScrapedMetric } from '@starling/http';
 
 interface Family {
   readonly name: string;

@@ -10,7 +10,7 @@ import { SeriesRecorder } from '@starling/telemetry/series/series-recorder';
 import type { EngineEvent, Now } from '@starling/gossip';
 import { StartError } from '@starling/network';
 import { formatHostPort } from '@starling/runtime';
-import type { Registry } from '@starling/runtime/http';
+import type { Registry } from '@starling/http';
 import { type IsolatedParts, startIsolated } from '../isolated-feature.js';
 import type { NodeBase } from './base.js';
 import type { OpenCertificates } from './certificates.js';

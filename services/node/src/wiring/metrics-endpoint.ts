@@ -1,6 +1,6 @@
 /** The metrics port. It opens first, so that probes and scrapes get answers while the node waits for its certificate. */
 import type { CheckInfo, Finding, NodeSummary } from '@starling/contract';
-import type { MetricsPort } from '@starling/runtime/http';
+import type { MetricsPort } from '@starling/http';
 import { type CertificateSource, type Member, withListenErrors } from '@starling/network';
 import { checkExposition } from '../metrics/check-exposition.js';
 import { maxForeignFindings, selectFindings } from '../metrics/finding-selection.js';

@@ -7,7 +7,7 @@ import {
   securedParts,
   watchRetirementRequest,
 } from '@starling/network';
-import { openMetricsPort } from '@starling/runtime/http';
+import { openMetricsPort } from '@starling/http';
 import { startApi } from '../api/api.js';
 import type { NodeResources } from './resources.js';
 import { openCertificates } from './certificates.js';

@@ -1,4 +1,4 @@
-import { groupBy } from '@starling/contract/basics';
+import { groupBy } from '../basics/index.js';
 
 export interface EvictionCandidate {
   /** The networks that the remote address belongs to, widest first (`ipPrefixesOf`). */

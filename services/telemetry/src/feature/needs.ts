@@ -5,7 +5,7 @@
 import type { HistorySeries } from '@starling/contract';
 import type { NodeId, QuestionId, RevokedIds } from '@starling/gossip';
 import type { StoredFile, StoredFileOptions } from '@starling/runtime';
-import type { Registry } from '@starling/runtime/http';
+import type { Registry } from '@starling/http';
 import type { BlindSpots } from '../records/blind-spots.js';
 import type { BlockStorage } from './block-storage.js';
 import type { FeatureContext } from './feature.js';

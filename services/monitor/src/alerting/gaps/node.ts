@@ -12,7 +12,7 @@
  * one reason (findings.ts). A new reason is one row of `gapReasons` in the contract.
  */
 import { countGaps, groupBy } from '@starling/contract';
-import { addScrapedMetric, type Registry } from '@starling/runtime/http';
+import { addScrapedMetric, type Registry } from '@starling/http';
 import type { SightMemory } from '@starling/telemetry/records/blind-spots';
 import type { NoSettings } from '@starling/telemetry/feature/feature';
 import type { Provider } from '../../core/feature/feature.js';

@@ -13,7 +13,7 @@
 import { isHeartbeatSink } from '@starling/contract';
 import { limits } from '@starling/gossip';
 import { readPath, setting, type Task, type ValidSettingValues } from '@starling/runtime';
-import { addScrapedMetric } from '@starling/runtime/http';
+import { addScrapedMetric } from '@starling/http';
 import type { FeatureContext, Provider, RunningFeature } from '../../core/feature/feature.js';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import type { Finder } from '../../core/findings/finder.js';

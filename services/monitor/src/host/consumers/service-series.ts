@@ -3,7 +3,7 @@
  * a workload, and not of a pod or a container id, so its chart continues across a rollout.
  */
 import { decodeContainer, decodeUnit } from '@starling/contract';
-import { addScrapedMetric, type Registry } from '@starling/runtime/http';
+import { addScrapedMetric, type Registry } from '@starling/http';
 import type { ReplicaValue, SeriesMetric, SeriesReading } from '@starling/telemetry/series/series';
 import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
 import type { ListedContainer } from '@starling/telemetry/machine/engine-api';

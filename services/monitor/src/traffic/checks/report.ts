@@ -1,6 +1,6 @@
 /** Presents the results of service checks to the HTTP API and to Prometheus. */
 import { type CheckInfo, type ChecksResponse, formatCount, printable, type SiteSpan, zoneOf } from '@starling/contract';
-import { addScrapedMetric, type Registry } from '@starling/runtime/http';
+import { addScrapedMetric, type Registry } from '@starling/http';
 import type { FinderView } from '../../core/findings/finder.js';
 import { type SpanName, spanNames, type Totals } from './record.js';
 import { noteOf } from '../entrances/changed-answers.js';

@@ -1,6 +1,6 @@
 /** Offers the requests of each site to Prometheus and to the recorder of series. */
 import { groupBy } from '@starling/contract';
-import { addScrapedMetric, type Registry } from '@starling/runtime/http';
+import { addScrapedMetric, type Registry } from '@starling/http';
 import type { SeriesMetric, SeriesReading } from '@starling/telemetry/series/series';
 import { sumOf } from '../../records/request-counts.js';
 import { stepMs } from './counts.js';

@@ -1,5 +1,5 @@
 /**
- * A JSON Schema validator for the keywords that schemas.ts uses. The page needs it because its content security policy
+ * A JSON Schema validator for the keywords of the API's schemas. The page needs it because its content security policy
  * forbids the generated code of other validators. It differs from the standard in three points: unknown properties are
  * always accepted, since a later version may send more; integers must be exact; `date-time` must be a valid time.
  */

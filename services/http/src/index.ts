@@ -1,4 +1,3 @@
-export * from '../connections/index.js';
 export { WebSocketLiveness } from './websocket-liveness.js';
 export { checkLoopbackHost } from './host-check.js';
 export { addStreamRoute, createHttpApp, type HttpApp, listen, webSocketCloseCodes } from './http-app.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { schemas, compileValidator } from './index.js';
+import { compileValidator } from './schema-validator.js';
 
 it.each([
   [{ type: 'string' }, ['', 'x'], [1, null, undefined, [], {}]],
@@ -33,7 +33,6 @@ it.each([
   expect(others.map((value) => check(value))).toEqual(others.map(() => false));
 });
 
-it('supports every keyword in the schemas of the API and rejects others', () => {
-  for (const schema of Object.values(schemas)) expect(() => compileValidator(schema)).not.toThrow();
+it('the validator rejects a keyword that it does not support', () => {
   expect(() => compileValidator({ type: 'string', minLength: 1 } as object)).toThrow('minLength');
 });

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Registry } from 'prom-client';
 import { it } from 'vitest';
-import { eventually } from '../../../../test/support/eventually.js';
+import { eventually } from '../../../test/support/eventually.js';
 import { monitorDelays } from './process-metrics.js';
 
 it('measures how late timers run while the event loop is blocked', async () => {

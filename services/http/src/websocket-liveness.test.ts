@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { FakeSocket } from '../../../../test/support/web-socket.js';
+import { FakeSocket } from '../../../test/support/web-socket.js';
 import { WebSocketLiveness } from './websocket-liveness.js';
 import type { WebSocket } from './index.js';
 

@@ -1,7 +1,7 @@
 import net from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { eventually } from '../../../../test/support/eventually.js';
-import { hasLoopbackRange, loopbackSkipReason } from '../../../../test/support/linux-only.js';
+import { eventually } from '../../../test/support/eventually.js';
+import { hasLoopbackRange, loopbackSkipReason } from '../../../test/support/linux-only.js';
 import { ConnectionLimiter } from './connection-limiter.js';
 
 const host = '127.0.0.1';

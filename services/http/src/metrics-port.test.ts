@@ -4,8 +4,8 @@ import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
 import { afterEach, describe, expect, it } from 'vitest';
 import { ProblemError } from '@starling/contract';
-import { eventually } from '../../../../test/support/eventually.js';
-import { sendRequest } from '../../../../test/support/http-response.js';
+import { eventually } from '../../../test/support/eventually.js';
+import { sendRequest } from '../../../test/support/http-response.js';
 import { type MetricsPort, type MetricsPortOptions, metricsPortLimits, openMetricsPort } from './metrics-port.js';
 
 const host = '127.0.0.1';

@@ -1,8 +1,8 @@
 import http from 'node:http';
 import https from 'node:https';
 import type { AddressInfo, Server } from 'node:net';
-import type { HostPort } from '../host-port.js';
-import { guardHandshakes } from '../connections/handshake-guard.js';
+import type { HostPort } from '@starling/runtime';
+import { guardHandshakes } from '@starling/runtime/connections';
 
 /** Maximum size of a client's certificate, with the rest of its TLS handshake. */
 const maxCertificateBytes = 10_000;

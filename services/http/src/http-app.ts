@@ -4,7 +4,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import fastifyWebsocket, { type WebSocket } from '@fastify/websocket';
 import { ProblemError, clientErrorResponse, paths, problemFromError, problemMediaType } from '@starling/contract';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
-import type { HostPort } from '../host-port.js';
+import type { HostPort } from '@starling/runtime';
 import { ConnectionLimiter } from './connection-limiter.js';
 import { checkRepeatedHeaders } from './host-check.js';
 import { schemaController, validateParametersLazily } from './lazy-validation.js';

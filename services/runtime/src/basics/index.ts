@@ -1,4 +1,4 @@
-/** The few helpers that the runtime needs. Through this file, the network does not reach the monitor's API. */
+/** Pure helpers for every layer. They also run in the browser, so they import nothing. */
 export * from './group-by.js';
 export * from './host-names.js';
 export * from './parse-json.js';

@@ -1,6 +1,5 @@
 import type { Server, Socket } from 'node:net';
-import { selectVictim } from '../connections/eviction.js';
-import { ipPrefixesOf } from '../connections/ip-prefix.js';
+import { ipPrefixesOf, selectVictim } from '@starling/runtime/connections';
 
 export interface ConnectionLimits {
   /** Connections that are not admitted yet. Beyond this number, `selectVictim` chooses one to close. */
