@@ -1,0 +1,26 @@
+/** Records the files that Node.js really loads for a program. Imports of types, and imports that never run, do not count. */
+import { execFileSync } from 'node:child_process';
+import { join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+const root = join(import.meta.dirname, '..', '..');
+
+const asModuleUrl = (source: string): string => `data:text/javascript,${encodeURIComponent(source)}`;
+
+/** The hooks run on a thread of their own, so they write synchronously. */
+const hooks = `import { writeSync } from 'node:fs';
+export function load(url, context, nextLoad) {
+  writeSync(1, 'loaded ' + url + '\\n');
+  return nextLoad(url, context);
+}`;
+const registration = `import { register } from 'node:module'; register(${JSON.stringify(asModuleUrl(hooks))});`;
+
+/** Runs an ES module in a new process at the root of the repository. Returns the imported files, relative to that root. */
+export function modulesLoadedBy(program: string): string[] {
+  const output = execFileSync(process.execPath, ['--import', asModuleUrl(registration), '--input-type=module'], {
+    cwd: root,
+    input: program,
+    encoding: 'utf8',
+  });
+  return Array.from(output.matchAll(/^loaded (file:.+)$/gm), ([, url = '']) => relative(root, fileURLToPath(url)));
+}
