@@ -12,7 +12,7 @@ import { parseSubject, subjectId } from '../causes/subject.js';
 import { isOfRemovedCheck } from '../policy/removed-check.js';
 import { overlapsArea } from './areas.js';
 import type { ProblemEnd, Removal } from './problem.js';
-import { verdictOnRequests } from './request-outcome.js';
+import { verdictOnRequests } from '../../traffic/requests/outcome.js';
 
 /** The result of one computation of the findings. */
 export interface Observation extends NetworkSnapshot {

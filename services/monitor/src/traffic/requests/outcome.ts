@@ -2,7 +2,7 @@
 import { factsOf, type Finding, type NodeStatus, startMsOf } from '@starling/contract';
 import type { FinderView } from '../../records/finder-view.js';
 import { type CountedRequests, placedCounters } from '../../records/request-counts.js';
-import type { WithdrawalReason } from '../rules/withdrawals.js';
+import type { WithdrawalReason } from '../../core/rules/withdrawals.js';
 
 interface Withdrawn {
   readonly state: 'ended';
