@@ -1,8 +1,10 @@
 /** What a feature declares about each kind of finding that it reports. docs/develop/extending.md has an example. */
-import type { Statement } from '@starling/contract';
+import type { Finding, Statement } from '@starling/contract';
 import type { Rule } from '../rules/rule.js';
 import type { SubjectType } from '../causes/subject.js';
 import type { Quiet } from './quiet.js';
+import type { Verdict } from '../incidents/problem.js';
+import type { FinderView } from '../../records/finder-view.js';
 
 /** The wording of a fault for one machine and for several: `['has a full disk', 'have full disks']`. */
 export type Phrases = readonly [one: string, several: string];
@@ -29,8 +31,20 @@ export interface RuleFacts {
   readonly value: string;
 }
 
+/**
+ * How the findings of a kind end. By default, a finding is resolved when its finder no longer returns it, its machine is
+ * alive, and no other finding continues it (incidents/outcome.ts).
+ */
+export interface Ending {
+  /**
+   * Says what has become of a finding that has vanished, or returns undefined to accept the default. The function must be
+   * pure. Its file must not import the table of kinds, not even through `finder.ts`, because that table imports the file.
+   */
+  readonly endOf?: (vanished: Finding, view: FinderView) => Verdict | undefined;
+}
+
 /** A kind whose rule can also fire on a healthy machine names that reason with `quietIf`, and sends no notification. */
-export interface FindingKind extends Quiet {
+export interface FindingKind extends Quiet, Ending {
   readonly class: FaultClass;
   /** How the summary headline words this kind of finding. A single finding may override the wording. */
   readonly phrases: Phrases;

@@ -11,8 +11,7 @@ import { isOfMostMachines } from '../causes/most-machines.js';
 import { parseSubject, subjectId } from '../causes/subject.js';
 import { isOfRemovedCheck } from '../policy/removed-check.js';
 import { overlapsArea } from './areas.js';
-import type { ProblemEnd, Removal } from './problem.js';
-import { verdictOnRequests } from '../../traffic/requests/outcome.js';
+import type { Removal, Verdict } from './problem.js';
 
 /** The result of one computation of the findings. */
 export interface Observation extends NetworkSnapshot {
@@ -27,12 +26,6 @@ export interface Observation extends NetworkSnapshot {
   /** Applies the present silences to findings that are no longer listed. */
   readonly withSilences?: (findings: readonly Finding[]) => readonly Finding[];
 }
-
-export type Verdict =
-  | { readonly state: 'inhibited'; readonly byKey: string | undefined }
-  | { readonly state: 'unknown' }
-  /** `goodSinceMs` is the Unix time of the first good observation, if the finding has outlasted that observation. */
-  | ({ readonly state: 'ended'; readonly goodSinceMs?: number } & Omit<ProblemEnd, 'atMs'>);
 
 /** Returns a function that says what has become of a finding that the observation lacks. */
 export function verdictsIn(
@@ -54,6 +47,7 @@ export function verdictsIn(
   return (vanished) => {
     const { key, id, node, subject, isCondition } = vanished;
     const { check, symptom } = factsOf(vanished);
+    const kind = kindOf(vanished.cause);
     if (asOf.catchingUpSince !== undefined) return { state: 'unknown' };
     if (policy !== undefined && isOfRemovedCheck(vanished, policy))
       return { state: 'ended', outcome: 'withdrawn', withdrawal: 'check-removed' };
@@ -93,7 +87,7 @@ export function verdictsIn(
     if (newCauseKey !== undefined) return { state: 'inhibited', byKey: newCauseKey };
     if (symptoms.length > 0) return { state: 'unknown' };
     if (isOfUntestedPort(vanished, record)) return { state: 'ended', outcome: 'unknown', withdrawal: 'unmeasured' };
-    const unproven = verdictOnHang(vanished, nodeOf, record) ?? verdictOnRequests(vanished, view);
+    const unproven = verdictOnHang(vanished, nodeOf, record) ?? kind.endOf?.(vanished, view);
     if (unproven !== undefined) return unproven;
     const workload = workloadOf(vanished);
     const watch = workload === undefined ? 'watched' : watchOfWorkload(workload, scopeOf(vanished, workload), view);

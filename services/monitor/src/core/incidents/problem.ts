@@ -16,6 +16,13 @@ export interface ProblemEnd {
   readonly atMs: number;
 }
 
+/** What has become of a finding that is no longer listed. */
+export type Verdict =
+  | { readonly state: 'inhibited'; readonly byKey: string | undefined }
+  | { readonly state: 'unknown' }
+  /** `goodSinceMs` is the Unix time of the first good observation, if the finding has outlasted that observation. */
+  | ({ readonly state: 'ended'; readonly goodSinceMs?: number } & Omit<ProblemEnd, 'atMs'>);
+
 /** What is enough to continue a problem after a restart. */
 export interface SavedProblem {
   /** The finding as it was last seen, with the silence that covers it now. */

@@ -25,9 +25,9 @@ import {
   silenceOutlastsCause,
 } from './exceptions.js';
 import { compareBadness } from './incident.js';
-import { isPortFault, isRelocated, type Observation, type Verdict, verdictsIn, workloadOf } from './outcome.js';
+import { isPortFault, isRelocated, type Observation, verdictsIn, workloadOf } from './outcome.js';
 import { PastEvents } from './past-events.js';
-import { type Problem, type Problems, rootOf, type SavedProblem } from './problem.js';
+import { type Problem, type Problems, rootOf, type SavedProblem, type Verdict } from './problem.js';
 import { Stopwatch } from './stopwatch.js';
 import { withQuietIf } from '../findings/quiet.js';
 

@@ -1,8 +1,10 @@
 import type { FindingKinds } from '../../core/findings/finding-kind.js';
+import { endOfRequests } from './outcome.js';
 
 export const requestKinds: FindingKinds = {
   'requests-failing': {
     class: 'service',
+    endOf: endOfRequests,
     isHarm: true,
     effect: 'impairs',
     isSymptom: true,
@@ -15,6 +17,7 @@ export const requestKinds: FindingKinds = {
   },
   'requests-rejected': {
     class: 'service',
+    endOf: endOfRequests,
     isHarm: true,
     isSymptom: true,
     needsChange: true,
@@ -27,6 +30,7 @@ export const requestKinds: FindingKinds = {
   },
   'requests-slow': {
     class: 'service',
+    endOf: endOfRequests,
     isHarm: true,
     effect: 'impairs',
     isSymptom: true,

@@ -3,27 +3,12 @@ import { factsOf, type Finding, type NodeStatus, startMsOf } from '@starling/con
 import type { FinderView } from '../../records/finder-view.js';
 import { type CountedRequests, placedCounters } from '../../records/request-counts.js';
 import type { WithdrawalReason } from '../../core/rules/withdrawals.js';
-
-interface Withdrawn {
-  readonly state: 'ended';
-  readonly outcome: 'withdrawn';
-  readonly withdrawal: WithdrawalReason;
-}
-
-interface Resolved {
-  readonly state: 'ended';
-  readonly outcome: 'resolved';
-  readonly goodSinceMs?: number;
-}
+import type { Verdict } from '../../core/incidents/problem.js';
 
 /** A node that has just started may not have published its counts again. */
 const startSeconds = 120;
 
-/** Returns undefined for other findings. */
-export function verdictOnRequests(
-  vanished: Finding,
-  view: FinderView,
-): { readonly state: 'unknown' } | Withdrawn | Resolved | undefined {
+export function endOfRequests(vanished: Finding, view: FinderView): Verdict | undefined {
   const { nodes } = view;
   const { counted } = factsOf(vanished);
   if (counted === undefined) return undefined;
@@ -40,7 +25,7 @@ export function verdictOnRequests(
     return untilMs === undefined ? [] : view.localTime(node, untilMs);
   });
   const goodSinceMs = Math.max(...endsMs);
-  const resolved: Resolved = {
+  const resolved: Verdict = {
     state: 'ended',
     outcome: 'resolved',
     ...(goodSinceMs > startMsOf(vanished) && { goodSinceMs }),
@@ -55,6 +40,6 @@ export function verdictOnRequests(
   return routers.every(isCounting) || nodes.some((node) => statesAt(node).includes('usual')) ? resolved : unproven;
 }
 
-function withdrawn(withdrawal: WithdrawalReason): Withdrawn {
+function withdrawn(withdrawal: WithdrawalReason): Verdict {
   return { state: 'ended', outcome: 'withdrawn', withdrawal };
 }
