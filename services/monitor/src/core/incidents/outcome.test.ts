@@ -2,7 +2,6 @@ import type { Finding, NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
 import { kindOf } from '../findings/finding-kinds.js';
-import { healthyReport } from '../../records/service-reports.js';
 import { findingAbout } from '../causes/graph.fixture.js';
 import { withFaultsOfMostMachines } from '../causes/most-machines.js';
 import { verdictsIn } from './outcome.js';
@@ -29,31 +28,6 @@ it.each([
   const verdictOf = verdictsIn(observation, (id) => ({ id, state }) as NodeStatus);
 
   expect(verdictOf(findingOf('a', 'missing')).state).toBe(verdict);
-});
-
-it.each([
-  ['alive', { state: 'ended', outcome: 'resolved' }],
-  ['suspect', { state: 'unknown' }],
-  ['left', { state: 'ended', outcome: 'unknown', withdrawal: 'unmeasured' }],
-])('a hang that has vanished while the node of its client is %s becomes %o', (state, verdict) => {
-  const hang = findingOf('db', 'service-waiting', { evidence: { reporter: 'app', reporterIncarnation: 1 } });
-  const observation = { findings: [], nodes: [], asOf: { node: 'db', name: 'db', time: '' } };
-  const nodeOf = (id: string) => ({ id, incarnation: 1, state: id === 'app' ? state : 'alive' }) as NodeStatus;
-
-  expect(verdictsIn(observation, nodeOf)(hang)).toEqual(verdict);
-});
-
-it.each([
-  ['shop.service', 'unknown'],
-  ['blog.service', 'ended'],
-])('a vanished hang of shop.service while %s is stuck at the same port is %s', (unit, state) => {
-  const evidence = { reporter: 'app', reporterIncarnation: 1, waitedPort: 5_432, waitingUnit: 'shop.service' };
-  const reports = [{ ...healthyReport, unit, waits: [{ port: 5_432, longestMs: 9_000, sinceMs: 1, isStuck: true }] }];
-  const record = (() => reports) as never;
-  const observation = { findings: [], nodes: [], asOf: { node: 'db', name: 'db', time: '' }, record };
-  const nodeOf = (id: string) => ({ id, incarnation: 1, state: 'alive' }) as NodeStatus;
-
-  expect(verdictsIn(observation, nodeOf)(findingOf('db', 'service-waiting', { evidence })).state).toBe(state);
 });
 
 /** Returns the loss at a location such as `zone a,b` or `pair a1,b1`. The first letter of a node is its zone. */

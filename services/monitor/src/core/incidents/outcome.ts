@@ -4,7 +4,6 @@ import { kindOf, isAbsence } from '../findings/finding-kinds.js';
 import { finderViewOf, type NetworkSnapshot } from '../findings/finder.js';
 import { watchOfWorkload } from '../../records/kubernetes/watched-workloads.js';
 import { servedPortsKind, tagOf } from '../../records/served-ports.js';
-import { serviceReportsKind } from '../../records/service-reports.js';
 import { dependenciesKind, isFailing, type Use } from '../../records/used-ports.js';
 import { withdrawalOf, withdrawalsKind } from '../rules/withdrawals.js';
 import { isOfMostMachines } from '../causes/most-machines.js';
@@ -87,7 +86,7 @@ export function verdictsIn(
     if (newCauseKey !== undefined) return { state: 'inhibited', byKey: newCauseKey };
     if (symptoms.length > 0) return { state: 'unknown' };
     if (isOfUntestedPort(vanished, record)) return { state: 'ended', outcome: 'unknown', withdrawal: 'unmeasured' };
-    const unproven = verdictOnHang(vanished, nodeOf, record) ?? kind.endOf?.(vanished, view);
+    const unproven = kind.endOf?.(vanished, view);
     if (unproven !== undefined) return unproven;
     const workload = workloadOf(vanished);
     const watch = workload === undefined ? 'watched' : watchOfWorkload(workload, scopeOf(vanished, workload), view);
@@ -113,28 +112,6 @@ function verdictOnRemoved({ subject, node, name }: Finding, { nodes, removalOf }
     outcome: 'removed',
     removal: decision === 'forgotten' && hasSuccessor ? 'replaced' : decision,
   };
-}
-
-/**
- * A hang without a failed check is resolved only when its client is no longer stuck. If the client's node is gone, or has
- * restarted and may have lost its baseline, nobody can observe the recovery, and the hang ends as unmeasured.
- * Returns undefined for a hang that is resolved, and for other findings.
- */
-function verdictOnHang(
-  vanished: Finding,
-  nodeOf: (id: string) => NodeStatus | undefined,
-  record: NonNullable<Observation['record']>,
-): Verdict | undefined {
-  const { reporter, reporterIncarnation, waitedPort, waitingUnit, symptom } = factsOf(vanished);
-  if (reporter === undefined || symptom !== undefined) return undefined;
-  const node = nodeOf(reporter);
-  if (node?.state === 'left' || node?.state === 'failed' || node?.incarnation !== reporterIncarnation)
-    return { state: 'ended', outcome: 'unknown', withdrawal: 'unmeasured' };
-  const waits = (record(serviceReportsKind, reporter) ?? [])
-    .filter(({ unit }) => unit === (waitingUnit ?? unit))
-    .flatMap((report) => report.waits);
-  const isStillStuck = waits.some(({ port, isStuck }) => isStuck && port === waitedPort);
-  return isStillStuck || node?.state !== 'alive' ? { state: 'unknown' } : undefined;
 }
 
 /**

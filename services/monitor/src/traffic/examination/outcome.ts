@@ -1,0 +1,24 @@
+/** Decides what has become of a finding about a service that kept a client waiting. */
+import { factsOf, type Finding } from '@starling/contract';
+import { nodeById } from '@starling/telemetry/members/find-node';
+import type { Verdict } from '../../core/incidents/problem.js';
+import type { FinderView } from '../../records/finder-view.js';
+import { serviceReportsKind } from '../../records/service-reports.js';
+
+/**
+ * A hang without a failed check is resolved only when its client is no longer stuck. If the client's node is gone, or has
+ * restarted and may have lost its baseline, nobody can observe the recovery, and the hang ends as unmeasured.
+ * Returns undefined for a hang that is resolved, and for a finding that no stuck client has raised.
+ */
+export function endOfHang(vanished: Finding, { nodes, record }: FinderView): Verdict | undefined {
+  const { reporter, reporterIncarnation, waitedPort, waitingUnit, symptom } = factsOf(vanished);
+  if (reporter === undefined || symptom !== undefined) return undefined;
+  const node = nodeById(nodes, reporter);
+  if (node?.state === 'left' || node?.state === 'failed' || node?.incarnation !== reporterIncarnation)
+    return { state: 'ended', outcome: 'unknown', withdrawal: 'unmeasured' };
+  const waits = (record(serviceReportsKind, reporter) ?? [])
+    .filter(({ unit }) => unit === (waitingUnit ?? unit))
+    .flatMap((report) => report.waits);
+  const isStillStuck = waits.some(({ port, isStuck }) => isStuck && port === waitedPort);
+  return isStillStuck || node?.state !== 'alive' ? { state: 'unknown' } : undefined;
+}
