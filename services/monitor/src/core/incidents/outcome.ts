@@ -3,11 +3,11 @@ import { distinctName, factsOf, type Finding, groupByEach, type NodeStatus, qual
 import { kindOf, isAbsence } from '../findings/finding-kinds.js';
 import { finderViewOf, type NetworkSnapshot } from '../findings/finder.js';
 import { watchOfWorkload } from '../../records/kubernetes/watched-workloads.js';
-import { servedPortsKind, tagOf } from '../../records/served-ports.js';
+import { tagOf } from '../../records/served-ports.js';
 import { dependenciesKind, isFailing, type Use } from '../../records/used-ports.js';
 import { withdrawalOf, withdrawalsKind } from '../rules/withdrawals.js';
 import { isOfMostMachines } from '../causes/most-machines.js';
-import { parseSubject, subjectId } from '../causes/subject.js';
+import { parseSubject } from '../causes/subject.js';
 import { isOfRemovedCheck } from '../policy/removed-check.js';
 import { overlapsArea } from './areas.js';
 import type { Removal, Verdict } from './problem.js';
@@ -85,7 +85,6 @@ export function verdictsIn(
     const newCauseKey = symptoms.find(({ causeKey }) => causeKey !== undefined)?.causeKey;
     if (newCauseKey !== undefined) return { state: 'inhibited', byKey: newCauseKey };
     if (symptoms.length > 0) return { state: 'unknown' };
-    if (isOfUntestedPort(vanished, record)) return { state: 'ended', outcome: 'unknown', withdrawal: 'unmeasured' };
     const unproven = kind.endOf?.(vanished, view);
     if (unproven !== undefined) return unproven;
     const workload = workloadOf(vanished);
@@ -141,12 +140,6 @@ function unprovenEndsOf(path: Finding, { nodes, record }: Required<NetworkSnapsh
 
 function isAbsent({ state }: NodeStatus): boolean {
   return state === 'failed' || state === 'left';
-}
-
-/** Returns true for the hang of a port that has had no client since, so that nobody knows whether the port answers. */
-function isOfUntestedPort({ cause, node, about }: Finding, record: NonNullable<Observation['record']>): boolean {
-  const untested = cause === 'port-stalled' ? (record(servedPortsKind, node)?.untested ?? []) : [];
-  return untested.some((port) => about === subjectId('port', node, String(port)));
 }
 
 /** Findings of single machines can merge into one finding of the network only if this text is equal. */

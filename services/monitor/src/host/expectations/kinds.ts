@@ -6,6 +6,7 @@ import { inState, type Statement } from '@starling/contract';
 import type { FindingKinds, RuleFacts } from '../../core/findings/finding-kind.js';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import { quietIf } from '../../core/findings/quiet.js';
+import { endOfStalledPort } from './outcome.js';
 
 export const expectationKinds: FindingKinds = {
   'port-closed': {
@@ -42,6 +43,7 @@ export const expectationKinds: FindingKinds = {
     serviceState: 'does not work',
     isHang: true,
     class: 'service',
+    endOf: endOfStalledPort,
     about: ['port', 'port'],
     effect: 'stops',
     isFaultMetric: true,

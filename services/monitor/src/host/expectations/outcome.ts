@@ -1,0 +1,13 @@
+/** Decides what has become of a finding about a port that has stalled. */
+import type { Finding } from '@starling/contract';
+import { subjectId } from '../../core/causes/subject.js';
+import type { Verdict } from '../../core/incidents/problem.js';
+import type { FinderView } from '../../records/finder-view.js';
+import { servedPortsKind } from '../../records/served-ports.js';
+
+/** The hang of a port that has had no client since ends as unmeasured, because nobody knows whether the port answers. */
+export function endOfStalledPort({ node, about }: Finding, { record }: FinderView): Verdict | undefined {
+  const untested = record(servedPortsKind, node)?.untested ?? [];
+  const isUntested = untested.some((port) => about === subjectId('port', node, String(port)));
+  return isUntested ? { state: 'ended', outcome: 'unknown', withdrawal: 'unmeasured' } : undefined;
+}
