@@ -1,5 +1,5 @@
 /** What a feature declares about each kind of finding that it reports. docs/develop/extending.md has an example. */
-import type { Finding, Statement } from '@starling/contract';
+import type { Finding, NodeStatus, Statement } from '@starling/contract';
 import type { Rule } from '../rules/rule.js';
 import type { SubjectType } from '../causes/subject.js';
 import type { Quiet } from './quiet.js';
@@ -41,6 +41,11 @@ export interface Ending {
    * pure. Its file must not import the table of kinds, not even through `finder.ts`, because that table imports the file.
    */
   readonly endOf?: (vanished: Finding, view: FinderView) => Verdict | undefined;
+  /**
+   * Returns the machines without whose good report a vanished finding is not over. The finding then joins the incident of
+   * such a machine that is absent, even if something else inhibits the finding. The rules of `endOf` apply to this function.
+   */
+  readonly awaitedNodesOf?: (vanished: Finding, view: FinderView) => readonly NodeStatus[];
 }
 
 /** A kind whose rule can also fire on a healthy machine names that reason with `quietIf`, and sends no notification. */

@@ -1,10 +1,9 @@
 /** Works out why a finding has vanished. Only some of the reasons mean that the problem is over. */
 import { distinctName, factsOf, type Finding, groupByEach, type NodeStatus, qualifiedNameOf } from '@starling/contract';
+import { isPresent } from '@starling/telemetry/members/find-node';
 import { kindOf, isAbsence } from '../findings/finding-kinds.js';
 import { finderViewOf, type NetworkSnapshot } from '../findings/finder.js';
 import { watchOfWorkload } from '../../records/kubernetes/watched-workloads.js';
-import { tagOf } from '../../records/served-ports.js';
-import { dependenciesKind, isFailing, type Use } from '../../records/used-ports.js';
 import { withdrawalOf, withdrawalsKind } from '../rules/withdrawals.js';
 import { isOfMostMachines } from '../causes/most-machines.js';
 import { parseSubject } from '../causes/subject.js';
@@ -69,12 +68,12 @@ export function verdictsIn(
       const isExpectedAbsence = isAbsence(vanished) && nodes[0]?.state === 'failed';
       return isExpectedAbsence ? { state: 'ended', outcome: 'removed' } : { state: 'unknown' };
     }
-    const unprovenEnds = unprovenEndsOf(vanished, view);
-    if (unprovenEnds.length > 0) {
-      if (unprovenEnds.every(isRemoved)) return { state: 'ended', outcome: 'removed' };
-      const absence = unprovenEnds
-        .filter(isAbsent)
-        .flatMap((end) => presentByNode.get(end.id) ?? [])
+    const awaited = kind.awaitedNodesOf?.(vanished, view) ?? [];
+    if (awaited.length > 0) {
+      if (awaited.every(isRemoved)) return { state: 'ended', outcome: 'removed' };
+      const absence = awaited
+        .filter((status) => !isPresent(status))
+        .flatMap((status) => presentByNode.get(status.id) ?? [])
         .find(isAbsence);
       return absence === undefined ? { state: 'unknown' } : { state: 'inhibited', byKey: absence.key };
     }
@@ -111,35 +110,6 @@ function verdictOnRemoved({ subject, node, name }: Finding, { nodes, removalOf }
     outcome: 'removed',
     removal: decision === 'forgotten' && hasSuccessor ? 'replaced' : decision,
   };
-}
-
-/**
- * The finding about a path leaves out absent machines, and the clients that may not yet have noticed the return of a port.
- * Returns the machines that prevent a good observation of such a path: its absent server, or the clients that still fail.
- */
-function unprovenEndsOf(path: Finding, { nodes, record }: Required<NetworkSnapshot>): NodeStatus[] {
-  if (path.cause !== 'dependency-unreachable') return [];
-  const { port, failingClients = 1, workingClients = 0 } = factsOf(path);
-  const tag = path.id.split(':')[1];
-  const server = nodes.find(({ id }) => tagOf(id) === tag);
-  if (server !== undefined && isAbsent(server)) return [server];
-  const clientsWith = (matches: (use: Use) => boolean): NodeStatus[] =>
-    nodes.filter(({ id }) =>
-      record(dependenciesKind, id)?.uses.some(
-        (use) => (use.server ?? 'outside') === tag && use.port === port && matches(use),
-      ),
-    );
-  const failing = clientsWith(isFailing);
-  if (!failing.every(isAbsent)) return failing.filter((client) => !isAbsent(client));
-  // The last record of an absent client may be old, so that record does not count if another client has recovered.
-  const working = clientsWith(({ state }) => state === 'working').filter(
-    (client) => client !== server && !isAbsent(client),
-  );
-  return failing.length >= failingClients && working.length <= workingClients ? failing : [];
-}
-
-function isAbsent({ state }: NodeStatus): boolean {
-  return state === 'failed' || state === 'left';
 }
 
 /** Findings of single machines can merge into one finding of the network only if this text is equal. */
