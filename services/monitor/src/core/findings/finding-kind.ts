@@ -46,6 +46,25 @@ export interface Ending {
    * such a machine that is absent, even if something else inhibits the finding. The rules of `endOf` apply to this function.
    */
   readonly awaitedNodesOf?: (vanished: Finding, view: FinderView) => readonly NodeStatus[];
+  /** How long the finding may outlast its cause and still be its victim, if that is longer than two minutes. */
+  readonly recoveryMs?: number;
+  /** True if the finding is about the check in its fact `check`, and is withdrawn when that check is removed. */
+  readonly endsWithCheck?: true;
+  /**
+   * True if probes have found an outage. The first good probe then dates the end of a hang behind that outage, and the
+   * fault of a workload is not resolved while its site has such a finding.
+   */
+  readonly isProbedOutage?: true;
+  /** True if a victim that was muted through its silenced cause stays muted while it recovers. */
+  readonly keepsMuteOfCause?: true;
+  /** True if the fault can grow or shrink to another location, as from a pair to a zone, and stays one incident. */
+  readonly canRelocate?: true;
+  /** True if the finding lasts long after its machine is back, so that it does not continue the absence of that machine. */
+  readonly outlastsAbsence?: true;
+  /** True if the finding is about new errors in a log, which a service that is still starting causes in its clients. */
+  readonly isLoggedError?: true;
+  /** True if the subject may still be starting when the finding ends, so that only logged errors continue its incident. */
+  readonly endsBeforeStartup?: true;
 }
 
 /** A kind whose rule can also fire on a healthy machine names that reason with `quietIf`, and sends no notification. */

@@ -96,8 +96,8 @@ export const restartContinuesIncident: Exception<{ readonly former: Finding; rea
   mends: 'Story: errors during a slow start of its application are no second incident',
   applies: ({ former, next }) => {
     // A client's error line often does not name the port of its server, so the client itself then seems to be at fault.
-    const isErrorOfClient = next.cause === 'service-errors';
-    if (former.cause === 'workload-down') return isErrorOfClient;
+    const isErrorOfClient = kindOf(next.cause).isLoggedError === true;
+    if (kindOf(former.cause).endsBeforeStartup === true) return isErrorOfClient;
     const hadEnded = kindOf(former.cause).isSeenAtOnce === true && kindOf(former.cause).serviceState !== undefined;
     return hadEnded && factsOf(next).symptom !== undefined && (isPartOfCause(next, former) || isErrorOfClient);
   },

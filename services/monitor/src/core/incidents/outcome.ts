@@ -54,7 +54,7 @@ export function verdictsIn(
     // An overload lasts many minutes longer than an absence, so the absence of a machine that is back is resolved by itself.
     const isBack = isAbsence(vanished) && nodeOf(node)?.state === 'alive' && !hasNoNewRecord(vanished, nodeOf(node));
     const successor =
-      others.find((other) => succeeds(other, vanished) && !(isBack && other.cause === 'overloaded')) ??
+      others.find((other) => succeeds(other, vanished) && !(isBack && kindOf(other.cause).outlastsAbsence === true)) ??
       (subject.type === 'network' ? undefined : commonFaults.get(faultOf(vanished))) ??
       findings.find((other) => isRelocated(other, vanished) && overlapsArea(other, vanished, nodeOf));
     if (successor !== undefined) return { state: 'inhibited', byKey: successor.key };
@@ -130,7 +130,7 @@ function succeeds(present: Finding, vanished: Finding): boolean {
 /** Returns true if a fault of the network may have grown or shrunk to another location, as from a pair to a machine. */
 export function isRelocated({ cause, subject }: Finding, vanished: Finding): boolean {
   const hasOtherExtent = subject.type !== vanished.subject.type || subject.type === 'zone';
-  return cause === vanished.cause && hasOtherExtent && /^network-(loss|delay|cut|mtu)$/.test(cause);
+  return cause === vanished.cause && hasOtherExtent && kindOf(cause).canRelocate === true;
 }
 
 /** Returns true for a finding that a port is closed, or fails its clients in another way. */

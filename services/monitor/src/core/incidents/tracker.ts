@@ -37,8 +37,6 @@ const startToleranceMs = 30_000;
 export const problemLimits = {
   /** A victim gets this long to recover after its cause, since a check must probe again and a machine must boot. */
   recoveryMs: 120_000,
-  /** The counts of real requests need two more minutes to show a recovery. */
-  countedRecoveryMs: 240_000,
   /** After a node restarts, its problems are unknown for this time plus the rule's window, since they may fire again. */
   restartMs: 15_000,
   /** A rule with a longer window reports a past event, and will not fire again after a restart. */
@@ -239,12 +237,13 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
     if (cause === null || finding.causeKey === cause.finding.key) return finding;
     const victim = { before, cause: cause.finding };
     const keepsSilence = holds(silenceOutlastsCause, victim, this.#exceptions);
+    const keepsMute =
+      kindOf(finding.cause).keepsMuteOfCause === true && before.quietReasons?.includes('muted') === true;
     return {
       ...(before.silence && keepsSilence && { silence: before.silence }),
       ...withQuietIf(finding, {
         'recovering-from-stop': holds(muteOutlastsReboot, victim, this.#exceptions),
-        // Only real requests inherit a mute, and their counts recover later than the muted probe.
-        muted: keepsSilence && finding.cause === 'requests-failing' && before.quietReasons?.includes('muted') === true,
+        muted: keepsSilence && keepsMute,
       }),
     };
   }
@@ -293,9 +292,10 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
     const seenMs = Math.min(problem.goodSinceMs ?? monotonicMs, monotonicMs - (wallMs - goodSinceMs));
     // A node needs several scans to be sure that a hang is over. A good probe of its victim has shown that earlier.
     const { harmEndedAtMs = seenMs, finding } = problem;
-    const isShownEarlier = kindOf(finding.cause).isHang === true && seenMs - harmEndedAtMs < problemLimits.recoveryMs;
+    const { isHang = false, isProbedOutage = false } = kindOf(finding.cause);
+    const isShownEarlier = isHang && seenMs - harmEndedAtMs < problemLimits.recoveryMs;
     const endMs = isShownEarlier ? Math.min(seenMs, harmEndedAtMs) : seenMs;
-    if (finding.cause === 'check-down' && end.outcome === 'resolved') rootOf(problem).harmEndedAtMs = endMs;
+    if (isProbedOutage && end.outcome === 'resolved') rootOf(problem).harmEndedAtMs = endMs;
     problem.end = { ...end, atMs: wallMs - (monotonicMs - endMs) };
     this.#open.delete(problem.finding.key);
     if (!problem.wasSeen) return;
@@ -481,13 +481,14 @@ function isLeadOf({ finding }: Problem, { state, finding: harm }: Problem): bool
 }
 
 function isOutageOfSite({ finding }: Problem): boolean {
-  return finding.cause === 'check-down' && finding.isQuiet !== true && factsOf(finding).declaredBy !== undefined;
+  const { isProbedOutage = false } = kindOf(finding.cause);
+  return isProbedOutage && finding.isQuiet !== true && factsOf(finding).declaredBy !== undefined;
 }
 
 /** A mute that outlasts its cause has a stated limit, so only a finding that alerts gets the longer time. */
 function recoveryMsOf({ finding }: Problem): number {
-  const isCounted = factsOf(finding).counted !== undefined && finding.isQuiet !== true;
-  return isCounted ? problemLimits.countedRecoveryMs : problemLimits.recoveryMs;
+  const ownMs = finding.isQuiet === true ? undefined : kindOf(finding.cause).recoveryMs;
+  return ownMs ?? problemLimits.recoveryMs;
 }
 
 function isRecovery(verdict: Verdict): boolean {

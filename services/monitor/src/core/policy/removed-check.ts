@@ -1,6 +1,7 @@
 import { factsOf, type Finding } from '@starling/contract';
 import type { FinderView } from '../../records/finder-view.js';
 import { agreedEntrances } from '../../records/entrances/agreed.js';
+import { kindOf } from '../findings/finding-kinds.js';
 
 interface CheckNames {
   readonly checks: readonly { readonly name: string }[];
@@ -18,7 +19,7 @@ export function watchedChecksOf(policy: CheckNames | null | undefined, view: Fin
  * resolved, since the service may still be down.
  */
 export function isOfRemovedCheck(finding: Finding, policy: CheckNames | null): boolean {
-  const name = finding.cause.startsWith('check-') ? factsOf(finding).check : undefined;
+  const name = kindOf(finding.cause).endsWithCheck === true ? factsOf(finding).check : undefined;
   if (name === undefined || policy?.entrances?.has(name) === true) return false;
   return policy?.checks.some((check) => check.name === name) !== true;
 }

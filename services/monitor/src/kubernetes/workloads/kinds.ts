@@ -4,6 +4,7 @@ import type { FindingKinds } from '../../core/findings/finding-kind.js';
 export const workloadKinds: FindingKinds = {
   'workload-down': {
     class: 'service',
+    endsBeforeStartup: true,
     isHarm: true,
     effect: 'stops',
     isDiagnosis: true,

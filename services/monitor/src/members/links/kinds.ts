@@ -7,6 +7,7 @@ import type { FindingKinds } from '../../core/findings/finding-kind.js';
 export const meshKinds: FindingKinds = {
   'network-loss': {
     class: 'network',
+    canRelocate: true,
     about: ['path'],
     effect: 'impairs',
     phrases: ['loses packets', 'lose packets'],
@@ -18,6 +19,7 @@ export const meshKinds: FindingKinds = {
   },
   'network-delay': {
     class: 'network',
+    canRelocate: true,
     about: ['path'],
     effect: 'impairs',
     phrases: ['has a long round trip', 'have long round trips'],
@@ -28,6 +30,7 @@ export const meshKinds: FindingKinds = {
   },
   'network-cut': {
     class: 'network',
+    canRelocate: true,
     about: ['path'],
     phrases: ['cannot reach some others', 'cannot reach some others'],
     meaning: 'Some nodes cannot reach each other, although they are up and other nodes reach them.',
@@ -36,6 +39,7 @@ export const meshKinds: FindingKinds = {
   },
   'network-mtu': {
     class: 'network',
+    canRelocate: true,
     about: ['path'],
     phrases: ['loses large packets (MTU)', 'lose large packets (MTU)'],
     meaning: 'Small packets arrive on a path, but large packets vanish. Connections open and then hang.',

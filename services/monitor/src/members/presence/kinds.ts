@@ -107,6 +107,7 @@ export const membershipKinds: FindingKinds = {
   },
   overloaded: {
     class: 'machine',
+    outlastsAbsence: true,
     about: ['machine'],
     effect: 'impairs',
     isDiagnosis: true,

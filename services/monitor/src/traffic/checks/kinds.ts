@@ -3,6 +3,8 @@ import type { FindingKinds } from '../../core/findings/finding-kind.js';
 export const checkKinds: FindingKinds = {
   'check-down': {
     class: 'service',
+    isProbedOutage: true,
+    endsWithCheck: true,
     isHarm: true,
     effect: 'stops',
     isSymptom: true,
@@ -13,6 +15,7 @@ export const checkKinds: FindingKinds = {
   },
   'check-changed': {
     class: 'service',
+    endsWithCheck: true,
     phrases: ['answers differently', 'answer differently'],
     meaning:
       'An entrance fails in a way that its owner may have meant: it has a new status below 500 on a path that is no front page, it has announced a maintenance with status 503 and `Retry-After`, or its backend was removed.',
@@ -21,6 +24,7 @@ export const checkKinds: FindingKinds = {
   },
   'check-unseen': {
     class: 'monitoring',
+    endsWithCheck: true,
     phrases: ['can no longer be reached by Starling', 'can no longer be reached by Starling'],
     meaning:
       "Starling requests the backend of an entrance directly, because the request cannot pass the router, and gets no access. Nothing else shows a fault, so a NetworkPolicy or a service mesh may admit only the router. The finding becomes an outage if the backend's Service has no ready pod.",
@@ -29,6 +33,7 @@ export const checkKinds: FindingKinds = {
   },
   'check-unreliable': {
     class: 'service',
+    endsWithCheck: true,
     isHarm: true,
     effect: 'impairs',
     isSymptom: true,
@@ -40,6 +45,7 @@ export const checkKinds: FindingKinds = {
   },
   'check-slow': {
     class: 'service',
+    endsWithCheck: true,
     effect: 'impairs',
     isSymptom: true,
     phrases: ['is slow', 'are slow'],
@@ -49,6 +55,7 @@ export const checkKinds: FindingKinds = {
   },
   'check-partial': {
     class: 'network',
+    endsWithCheck: true,
     phrases: ['fails from some machines', 'fail from some machines'],
     meaning:
       'A check keeps failing from some of its probers, although the others have probed again and reach the service. A notification is sent only if a majority fails and a single node contradicts it.',
@@ -56,6 +63,7 @@ export const checkKinds: FindingKinds = {
   },
   'check-unknown': {
     class: 'monitoring',
+    endsWithCheck: true,
     isTransient: true,
     // Restarted probers all probe at the same moment, which may lie between two crashes of the service.
     relearnMs: 30_000,
@@ -67,6 +75,7 @@ export const checkKinds: FindingKinds = {
   },
   'check-certificate-expiring': {
     class: 'service',
+    endsWithCheck: true,
     phrases: ['needs a new TLS certificate', 'need new TLS certificates'],
     meaning: 'The TLS certificate of a checked service has less than 15 % of its lifetime, and at most 30 days, left.',
     advice: 'Renew the certificate, and make the server load the new certificate.',

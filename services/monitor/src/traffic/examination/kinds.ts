@@ -21,6 +21,7 @@ export const examinationKinds: FindingKinds = {
   'service-errors': {
     leadType: 'errors',
     class: 'service',
+    isLoggedError: true,
     endOf: endOfHang,
     phrases: ['has a service with new errors', 'have services with new errors'],
     meaning:

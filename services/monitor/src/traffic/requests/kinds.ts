@@ -1,9 +1,15 @@
 import type { FindingKinds } from '../../core/findings/finding-kind.js';
 import { endOfRequests } from './outcome.js';
 
+/** The counts of real requests need two minutes longer than a probe to show a recovery. */
+const recoveryMs = 240_000;
+
 export const requestKinds: FindingKinds = {
   'requests-failing': {
     class: 'service',
+    recoveryMs,
+    // Only real requests inherit a mute, and their counts recover later than the muted probe.
+    keepsMuteOfCause: true,
     endOf: endOfRequests,
     isHarm: true,
     effect: 'impairs',
@@ -17,6 +23,7 @@ export const requestKinds: FindingKinds = {
   },
   'requests-rejected': {
     class: 'service',
+    recoveryMs,
     endOf: endOfRequests,
     isHarm: true,
     isSymptom: true,
@@ -30,6 +37,7 @@ export const requestKinds: FindingKinds = {
   },
   'requests-slow': {
     class: 'service',
+    recoveryMs,
     endOf: endOfRequests,
     isHarm: true,
     effect: 'impairs',
