@@ -22,7 +22,7 @@ import { currentViewOf, type FinderView, runFinders } from './finder.js';
 import { isAbsence, kindOf } from './finding-kinds.js';
 import { allExceptions, type ExceptionSwitch } from './exceptions.js';
 import { ViewTracker } from './view-tracker.js';
-import { withKubernetesClusters } from './finding-clusters.js';
+import { withKubernetesClusters } from '../../kubernetes/common/finding-clusters.js';
 import { withOwners } from '../../records/kubernetes/owners.js';
 
 type FindingSource = Pick<
