@@ -40,6 +40,7 @@ import { changesFeature } from './past/changes/node.js';
 import { longHistoryFeature } from '@starling/telemetry/history/long/node';
 import { historyFeature } from '@starling/telemetry/history/node';
 import { reportsFeature } from './past/reports/node.js';
+import { recordAdvisers } from './record-advisers.js';
 import { seriesFeature } from '@starling/telemetry/series/node';
 import { checksFeature } from './traffic/checks/node.js';
 import { containerLinksFeature } from './traffic/dependencies/containers/node.js';
@@ -95,6 +96,7 @@ export const nodeFeatures = listFeatures(features, async (start, node: NodeServi
   const { findings, graph, problems, lastFindings, lastGraph, loggedIncidents, adoptIncidents, exceptions } =
     evaluator.results;
 
+  evaluator.consult(recordAdvisers);
   const { handOver } = await start.handover({ questions });
   const { policy, noteLapse } = await start.policy();
   evaluator.consult({ policy, removalOf: node.removalOf });

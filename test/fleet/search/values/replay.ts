@@ -22,6 +22,7 @@ import { epochMs } from '../../rig/time.js';
 import type { Run } from '../scenario.js';
 import type { Frame, Inputs } from './recording.js';
 import { contextOf } from '../../../../services/monitor/src/core/feature/context.fixture.js';
+import { recordAdvisers } from '../../../../services/monitor/src/record-advisers.js';
 
 const tickMs = 1_000;
 /** Unchanged inputs are computed again after this time, because the grouping and the tracker also depend on the clock. */
@@ -112,6 +113,7 @@ class ReplayedSender {
     });
     // The tracker reads only the names of the checks and the windows of the rules.
     findings.consult({
+      ...recordAdvisers,
       policy: () => ({ checks: this.#inputs.checks.map((name) => ({ name })) }) as never,
       rule: (name) => ({ overSeconds: this.#inputs.ruleWindowsSeconds[name] }) as never,
       isAnnounced: (finding) => this.#deliveries.isAnnounced(finding),

@@ -22,19 +22,34 @@ import { currentViewOf, type FinderView, runFinders } from './finder.js';
 import { isAbsence, kindOf } from './finding-kinds.js';
 import { allExceptions, type ExceptionSwitch } from './exceptions.js';
 import { ViewTracker } from './view-tracker.js';
-import { withKubernetesClusters } from '../../kubernetes/common/finding-clusters.js';
-import { withOwners } from '../../records/kubernetes/owners.js';
+import type { Ending } from './finding-kind.js';
 
 type FindingSource = Pick<
   RunningFeature,
   'findings' | 'graph' | 'lookForCause' | 'lookForHarm' | 'review' | 'reviewStage'
 >;
 
+type Annotator = (findings: readonly Finding[], view: FinderView) => readonly Finding[];
+
+/** The pure functions through which the core uses the records of features without knowing these records. */
+export interface RecordAdvisers {
+  /** Adds the field `owners`, by which routes and silences select findings. */
+  readonly withOwners: Annotator;
+  /** Adds the field `kubernetesCluster`. */
+  readonly withClusters: Annotator;
+  /** Says how a finding ends because of its subject, whatever its kind. */
+  readonly endOfSubject: NonNullable<Ending['endOf']>;
+  /** Returns the names of the checks that exist although the policy does not list them. */
+  readonly discoveredChecks: (view: FinderView) => ReadonlySet<string>;
+}
+
 /** The functions of single features that the grouping and the tracker call. */
-interface Advisers extends Needs<'policy' | 'rule' | 'removalOf'> {
+interface Advisers extends Needs<'policy' | 'rule' | 'removalOf'>, RecordAdvisers {
   /** Returns true if any node has notified people of the finding, and not yet of its end. */
   readonly isAnnounced: (finding: Finding) => boolean;
 }
+
+const unchanged: Annotator = (findings) => findings;
 
 /** The finding about a missing machine names at most this many of the problems that the machine had last. */
 const maxLastKnown = 3;
@@ -239,8 +254,9 @@ export class Findings {
     );
     const review = (stage: ReviewStage, given: readonly Finding[]): readonly Finding[] =>
       this.#review(stage, given, view, graph);
+    const { withOwners = unchanged, withClusters = unchanged, endOfSubject, discoveredChecks } = this.#advisers;
     // A filter may set hundreds of findings aside, whose owners nobody needs.
-    const filtered = withKubernetesClusters(withOwners(review('filter', found), view), view);
+    const filtered = withClusters(withOwners(review('filter', found), view), view);
     const reviewed = this.log.withFixedStarts(review('merge', filtered), now);
     yield;
     let silencedKeys: ReadonlySet<string> | undefined;
@@ -281,7 +297,8 @@ export class Findings {
         findings,
         inhibited: [...hiddenConditions, ...setAside.filter(({ isCondition }) => !isCondition), ...grouping.inhibited],
         ofAbsentNodes: conditionsOfAbsentNodes(view),
-        policy: watchedChecksOf(this.#advisers.policy?.(), view),
+        policy: watchedChecksOf(this.#advisers.policy?.(), discoveredChecks?.(view)),
+        endOfSubject,
         removalOf: this.#advisers.removalOf,
         withSilences: (hidden) => review('silence', hidden),
       },

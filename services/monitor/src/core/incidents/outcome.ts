@@ -3,13 +3,13 @@ import { distinctName, factsOf, type Finding, groupByEach, type NodeStatus, qual
 import { isPresent } from '@starling/telemetry/members/find-node';
 import { kindOf, isAbsence } from '../findings/finding-kinds.js';
 import { finderViewOf, type NetworkSnapshot } from '../findings/finder.js';
-import { watchOfWorkload } from '../../records/kubernetes/watched-workloads.js';
 import { withdrawalOf, withdrawalsKind } from '../rules/withdrawals.js';
 import { isOfMostMachines } from '../causes/most-machines.js';
 import { parseSubject } from '../causes/subject.js';
 import { isOfRemovedCheck } from '../policy/removed-check.js';
 import { overlapsArea } from './areas.js';
 import type { Removal, Verdict } from './problem.js';
+import type { Ending } from '../findings/finding-kind.js';
 
 /** The result of one computation of the findings. */
 export interface Observation extends NetworkSnapshot {
@@ -21,6 +21,8 @@ export interface Observation extends NetworkSnapshot {
   readonly policy?: Parameters<typeof isOfRemovedCheck>[1] | undefined;
   /** Returns the decision about a node that is no longer expected, if this node keeps that decision. */
   readonly removalOf?: ((id: string) => Removal | undefined) | undefined;
+  /** Says how a finding ends because of its subject, whatever its kind. It is asked after `endOf` of that kind. */
+  readonly endOfSubject?: Ending['endOf'] | undefined;
   /** Applies the present silences to findings that are no longer listed. */
   readonly withSilences?: (findings: readonly Finding[]) => readonly Finding[];
 }
@@ -84,12 +86,8 @@ export function verdictsIn(
     const newCauseKey = symptoms.find(({ causeKey }) => causeKey !== undefined)?.causeKey;
     if (newCauseKey !== undefined) return { state: 'inhibited', byKey: newCauseKey };
     if (symptoms.length > 0) return { state: 'unknown' };
-    const unproven = kind.endOf?.(vanished, view);
+    const unproven = kind.endOf?.(vanished, view) ?? observation.endOfSubject?.(vanished, view);
     if (unproven !== undefined) return unproven;
-    const workload = workloadOf(vanished);
-    const watch = workload === undefined ? 'watched' : watchOfWorkload(workload, scopeOf(vanished, workload), view);
-    if (watch === 'unknown') return { state: 'unknown' };
-    if (watch === 'unwatched') return { state: 'ended', outcome: 'withdrawn', withdrawal: 'unwatched' };
     const isOverflowing = others.some(({ cause }) => kindOf(cause).isOverflow);
     if (isCondition && (isOverflowing || nodes[0]?.unreadable?.includes('conditions'))) return { state: 'unknown' };
     const withdrawal = withdrawalOf(id, record(withdrawalsKind, node));
@@ -143,12 +141,6 @@ export function workloadOf(finding: Finding): string | undefined {
   const { type, name } = parseSubject(finding.about ?? '');
   if (type === 'workload' || type === 'service') return name;
   return type === 'path' && finding.node === '' ? factsOf(finding).workload : undefined;
-}
-
-/** The id of a finding about a workload ends with the scope of its cluster. The ids of findings about Services do not. */
-function scopeOf({ id, cause, about = '' }: Finding, workload: string): string | undefined {
-  const prefix = `${cause}:${workload}:`;
-  return parseSubject(about).type === 'workload' && id.startsWith(prefix) ? id.slice(prefix.length) : undefined;
 }
 
 /** A stall of this node makes it patient with a missing node, which then counts as alive although it has not reported. */

@@ -1,17 +1,18 @@
 import { factsOf, type Finding } from '@starling/contract';
-import type { FinderView } from '../../records/finder-view.js';
-import { agreedEntrances } from '../../records/entrances/agreed.js';
 import { kindOf } from '../findings/finding-kinds.js';
 
 interface CheckNames {
   readonly checks: readonly { readonly name: string }[];
-  readonly entrances?: ReadonlySet<string>;
+  readonly entrances?: ReadonlySet<string> | undefined;
 }
 
 /** Returns the checks of the policy and the entrances, or undefined if the node has no feature for policies. */
-export function watchedChecksOf(policy: CheckNames | null | undefined, view: FinderView): CheckNames | undefined {
+export function watchedChecksOf(
+  policy: CheckNames | null | undefined,
+  entrances: ReadonlySet<string> | undefined,
+): CheckNames | undefined {
   if (policy === undefined) return undefined;
-  return { checks: policy?.checks ?? [], entrances: agreedEntrances(view).watchedNames };
+  return { checks: policy?.checks ?? [], entrances };
 }
 
 /**
