@@ -1,13 +1,20 @@
 /** Works out why a finding has vanished. Only some of the reasons mean that the problem is over. */
-import { distinctName, factsOf, type Finding, groupByEach, type NodeStatus, qualifiedNameOf } from '@starling/contract';
+import {
+  distinctName,
+  factsOf,
+  type Finding,
+  groupByEach,
+  type NodeStatus,
+  qualifiedNameOf,
+  zoneOf,
+} from '@starling/contract';
 import { isPresent } from '@starling/telemetry/members/find-node';
 import { kindOf, isAbsence } from '../findings/finding-kinds.js';
-import { finderViewOf, type NetworkSnapshot } from '../findings/finder.js';
+import { type FinderView, finderViewOf, type NetworkSnapshot } from '../findings/finder.js';
 import { withdrawalOf, withdrawalsKind } from '../rules/withdrawals.js';
 import { isOfMostMachines } from '../causes/most-machines.js';
 import { parseSubject } from '../causes/subject.js';
 import { isOfRemovedCheck } from '../policy/removed-check.js';
-import { overlapsArea } from './areas.js';
 import type { Removal, Verdict } from './problem.js';
 import type { Ending } from '../findings/finding-kind.js';
 
@@ -27,72 +34,127 @@ export interface Observation extends NetworkSnapshot {
   readonly withSilences?: (findings: readonly Finding[]) => readonly Finding[];
 }
 
+type NodeOf = (id: string) => NodeStatus | undefined;
+
+/** An observation with the indexes that all its verdicts share. */
+interface Present extends Observation {
+  readonly view: FinderView;
+  readonly nodeOf: NodeOf;
+  readonly inhibitedByKey: ReadonlyMap<string, Finding>;
+  readonly bySubject: ReadonlyMap<string | undefined, readonly Finding[]>;
+  readonly byNode: ReadonlyMap<string, readonly Finding[]>;
+  readonly commonFaults: ReadonlyMap<string, Finding>;
+}
+
 /** Returns a function that says what has become of a finding that the observation lacks. */
-export function verdictsIn(
-  observation: Observation,
-  nodeOf: (id: string) => NodeStatus | undefined,
-): (vanished: Finding) => Verdict {
-  const { findings, inhibited = [], asOf, nodes: members, record = (): undefined => undefined, policy } = observation;
-  const inhibitedByKey = new Map(inhibited.map((finding) => [finding.key, finding]));
-  const view = finderViewOf({ asOf, nodes: members, record });
-  const bySubject = groupByEach(findings, ({ about }) => [about]);
-  const presentByNode = groupByEach(findings, ({ subject }) => subject.nodes);
-  const commonFaults = new Map(
-    // The finding about most machines replaces no finding, so a machine that leaves it has recovered.
-    findings
-      .filter((finding) => finding.subject.type === 'network' && !isOfMostMachines(finding))
-      .map((finding) => [faultOf(finding), finding]),
-  );
+export function verdictsIn(observation: Observation, nodeOf: NodeOf): (vanished: Finding) => Verdict {
+  const { findings, inhibited = [], asOf, nodes, record = (): undefined => undefined, policy } = observation;
+  const view = finderViewOf({ asOf, nodes, record });
+  const present: Present = {
+    ...observation,
+    view,
+    nodeOf,
+    inhibitedByKey: new Map(inhibited.map((finding) => [finding.key, finding])),
+    bySubject: groupByEach(findings, ({ about }) => [about]),
+    byNode: groupByEach(findings, ({ subject }) => subject.nodes),
+    commonFaults: new Map(
+      // The finding about most machines replaces no finding, so a machine that leaves it has recovered.
+      findings
+        .filter((finding) => finding.subject.type === 'network' && !isOfMostMachines(finding))
+        .map((finding) => [faultOf(finding), finding]),
+    ),
+  };
 
   return (vanished) => {
-    const { key, id, node, subject, isCondition } = vanished;
-    const { check, symptom } = factsOf(vanished);
-    const kind = kindOf(vanished.cause);
     if (asOf.catchingUpSince !== undefined) return { state: 'unknown' };
     if (policy !== undefined && isOfRemovedCheck(vanished, policy))
       return { state: 'ended', outcome: 'withdrawn', withdrawal: 'check-removed' };
-    const isOfSingleNodes = subject.type === 'node' || subject.type === 'pair';
-    const others = isOfSingleNodes ? subject.nodes.flatMap((id) => presentByNode.get(id) ?? []) : [];
-    // An overload lasts many minutes longer than an absence, so the absence of a machine that is back is resolved by itself.
-    const isBack = isAbsence(vanished) && nodeOf(node)?.state === 'alive' && !hasNoNewRecord(vanished, nodeOf(node));
-    const successor =
-      others.find((other) => succeeds(other, vanished) && !(isBack && kindOf(other.cause).outlastsAbsence === true)) ??
-      (subject.type === 'network' ? undefined : commonFaults.get(faultOf(vanished))) ??
-      findings.find((other) => isRelocated(other, vanished) && overlapsArea(other, vanished, nodeOf));
-    if (successor !== undefined) return { state: 'inhibited', byKey: successor.key };
-    const nodes = subject.nodes.map(nodeOf);
-    if (nodes.length > 0 && (isOfSingleNodes ? nodes.some(isRemoved) : nodes.every(isRemoved)))
-      return verdictOnRemoved(vanished, observation);
-    // A node that is cut off still probes the checks itself, but knows nothing else about the other machines.
-    if (asOf.cutOffSince !== undefined && node !== asOf.node && check === undefined) return { state: 'unknown' };
-    if (isOfSingleNodes && nodes.some((status) => status?.state !== 'alive')) {
-      // A missing machine whose farewell arrives late is still expected, and its alert lasts until the machine is back.
-      const isExpectedAbsence = isAbsence(vanished) && nodes[0]?.state === 'failed';
-      return isExpectedAbsence ? { state: 'ended', outcome: 'removed' } : { state: 'unknown' };
-    }
-    const awaited = kind.awaitedNodesOf?.(vanished, view) ?? [];
-    if (awaited.length > 0) {
-      if (awaited.every(isRemoved)) return { state: 'ended', outcome: 'removed' };
-      const absence = awaited
-        .filter((status) => !isPresent(status))
-        .flatMap((status) => presentByNode.get(status.id) ?? [])
-        .find(isAbsence);
-      return absence === undefined ? { state: 'unknown' } : { state: 'inhibited', byKey: absence.key };
-    }
-    if (isAbsence(vanished) && hasNoNewRecord(vanished, nodes[0])) return { state: 'unknown' };
-    if (inhibitedByKey.has(key)) return { state: 'inhibited', byKey: inhibitedByKey.get(key)?.causeKey };
-    // The examination lists a culprit only while the culprit explains a symptom. The end of that symptom is the recovery.
-    const symptoms = symptom === undefined ? [] : (bySubject.get(symptom) ?? []);
-    const newCauseKey = symptoms.find(({ causeKey }) => causeKey !== undefined)?.causeKey;
-    if (newCauseKey !== undefined) return { state: 'inhibited', byKey: newCauseKey };
-    if (symptoms.length > 0) return { state: 'unknown' };
-    const unproven = kind.endOf?.(vanished, view) ?? observation.endOfSubject?.(vanished, view);
-    if (unproven !== undefined) return unproven;
-    const isOverflowing = others.some(({ cause }) => kindOf(cause).isOverflow);
-    if (isCondition && (isOverflowing || nodes[0]?.unreadable?.includes('conditions'))) return { state: 'unknown' };
-    const withdrawal = withdrawalOf(id, record(withdrawalsKind, node));
-    return withdrawal ? { state: 'ended', outcome: 'withdrawn', withdrawal } : { state: 'ended', outcome: 'resolved' };
+    // The first answer counts, so the order of these questions decides which messages people get.
+    return (
+      verdictBySuccessor(vanished, present) ??
+      verdictByOwnNodes(vanished, present) ??
+      verdictByAwaitedNodes(vanished, present) ??
+      verdictByInhibition(vanished, present) ??
+      kindOf(vanished.cause).endOf?.(vanished, view) ??
+      observation.endOfSubject?.(vanished, view) ??
+      defaultVerdict(vanished, present)
+    );
   };
+}
+
+/** A finding is inhibited if a listed finding continues it under another name or at another location. */
+function verdictBySuccessor(vanished: Finding, present: Present): Verdict | undefined {
+  const { findings, commonFaults, nodeOf } = present;
+  const node = nodeOf(vanished.node);
+  // An overload lasts many minutes longer than an absence, so the absence of a machine that is back is resolved by itself.
+  const isBack = isAbsence(vanished) && node?.state === 'alive' && !hasNoNewRecord(vanished, node);
+  const successor =
+    findingsOfSameNodes(vanished, present).find(
+      (other) => succeeds(other, vanished) && !(isBack && kindOf(other.cause).outlastsAbsence === true),
+    ) ??
+    (vanished.subject.type === 'network' ? undefined : commonFaults.get(faultOf(vanished))) ??
+    findings.find((other) => isRelocated(other, vanished) && overlapsArea(other, vanished, nodeOf));
+  return successor === undefined ? undefined : { state: 'inhibited', byKey: successor.key };
+}
+
+/** Nobody can observe a recovery on a machine that is removed, absent or out of reach. */
+function verdictByOwnNodes(vanished: Finding, present: Present): Verdict | undefined {
+  const { asOf, nodeOf } = present;
+  const nodes = vanished.subject.nodes.map(nodeOf);
+  if (nodes.length > 0 && (isOfSingleNodes(vanished) ? nodes.some(isRemoved) : nodes.every(isRemoved)))
+    return verdictOnRemoved(vanished, present);
+  // A node that is cut off still probes the checks itself, but knows nothing else about the other machines.
+  if (asOf.cutOffSince !== undefined && vanished.node !== asOf.node && factsOf(vanished).check === undefined)
+    return { state: 'unknown' };
+  if (!isOfSingleNodes(vanished) || nodes.every((status) => status?.state === 'alive')) return undefined;
+  // A missing machine whose farewell arrives late is still expected, and its alert lasts until the machine is back.
+  const isExpectedAbsence = isAbsence(vanished) && nodes[0]?.state === 'failed';
+  return isExpectedAbsence ? { state: 'ended', outcome: 'removed' } : { state: 'unknown' };
+}
+
+/** A finding stays open while a machine that must confirm its end has not done so. */
+function verdictByAwaitedNodes(vanished: Finding, { view, byNode, nodeOf }: Present): Verdict | undefined {
+  const awaited = kindOf(vanished.cause).awaitedNodesOf?.(vanished, view) ?? [];
+  if (awaited.length === 0) {
+    const isUnheard = isAbsence(vanished) && hasNoNewRecord(vanished, vanished.subject.nodes.map(nodeOf)[0]);
+    return isUnheard ? { state: 'unknown' } : undefined;
+  }
+  if (awaited.every(isRemoved)) return { state: 'ended', outcome: 'removed' };
+  const absence = awaited
+    .filter((status) => !isPresent(status))
+    .flatMap(({ id }) => byNode.get(id) ?? [])
+    .find(isAbsence);
+  return absence === undefined ? { state: 'unknown' } : { state: 'inhibited', byKey: absence.key };
+}
+
+/** A finding is not over if it was only set aside, or if the symptom that it has explained is still listed. */
+function verdictByInhibition(vanished: Finding, { inhibitedByKey, bySubject }: Present): Verdict | undefined {
+  const setAside = inhibitedByKey.get(vanished.key);
+  if (setAside !== undefined) return { state: 'inhibited', byKey: setAside.causeKey };
+  // The examination lists a culprit only while the culprit explains a symptom. The end of that symptom is the recovery.
+  const { symptom } = factsOf(vanished);
+  const symptoms = symptom === undefined ? [] : (bySubject.get(symptom) ?? []);
+  const newCauseKey = symptoms.find(({ causeKey }) => causeKey !== undefined)?.causeKey;
+  if (newCauseKey !== undefined) return { state: 'inhibited', byKey: newCauseKey };
+  return symptoms.length > 0 ? { state: 'unknown' } : undefined;
+}
+
+/** A finding is resolved, unless its node has withdrawn it, or it is a condition that the node's record cannot show. */
+function defaultVerdict(vanished: Finding, present: Present): Verdict {
+  const { id, node, subject, isCondition } = vanished;
+  const isOverflowing = findingsOfSameNodes(vanished, present).some(({ cause }) => kindOf(cause).isOverflow);
+  if (isCondition && (isOverflowing || subject.nodes.map(present.nodeOf)[0]?.unreadable?.includes('conditions')))
+    return { state: 'unknown' };
+  const withdrawal = withdrawalOf(id, present.view.record(withdrawalsKind, node));
+  return withdrawal ? { state: 'ended', outcome: 'withdrawn', withdrawal } : { state: 'ended', outcome: 'resolved' };
+}
+
+function isOfSingleNodes({ subject }: Finding): boolean {
+  return subject.type === 'node' || subject.type === 'pair';
+}
+
+function findingsOfSameNodes(vanished: Finding, { byNode }: Present): Finding[] {
+  return isOfSingleNodes(vanished) ? vanished.subject.nodes.flatMap((id) => byNode.get(id) ?? []) : [];
 }
 
 /** Ends a finding about a machine that has left the roster, and names the decision if the finding has only that machine. */
@@ -129,6 +191,16 @@ function succeeds(present: Finding, vanished: Finding): boolean {
 export function isRelocated({ cause, subject }: Finding, vanished: Finding): boolean {
   const hasOtherExtent = subject.type !== vanished.subject.type || subject.type === 'zone';
   return cause === vanished.cause && hasOtherExtent && kindOf(cause).canRelocate === true;
+}
+
+/** Returns true if a fault of one zone, two zones or the whole network covers links of the other fault. */
+function overlapsArea(a: Finding, b: Finding, nodeOf: NodeOf): boolean {
+  const zonesOf = (finding: Finding): unknown[] =>
+    factsOf(finding).zones?.split(',') ?? finding.subject.nodes.map((id) => zoneOf(nodeOf(id)?.labels ?? {}));
+  const fits = (ends: unknown[], others: unknown[]): boolean =>
+    ends.length > others.length || ends.every((zone) => others.includes(zone));
+  const hasArea = a.subject.nodes.length === 0 || b.subject.nodes.length === 0;
+  return hasArea && fits(zonesOf(a), zonesOf(b)) && fits(zonesOf(b), zonesOf(a));
 }
 
 /** Returns true for a finding that a port is closed, or fails its clients in another way. */
