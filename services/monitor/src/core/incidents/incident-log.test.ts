@@ -8,7 +8,8 @@ import { describeIncident, findIncident } from './incident.js';
 import { pastFindings } from '../../past-findings.js';
 import { recordedIncidents } from '../../recorded-incidents.js';
 import { formatIncidents, parseIncidents } from './stored-incidents.js';
-import { problemLimits, ProblemTracker } from './tracker.js';
+import { problemLimits } from './problem.js';
+import { ProblemTracker } from './tracker.js';
 
 const epochMs = Date.UTC(2026, 11, 1);
 const msAt = (minute: number): number => epochMs + minute * 60_000;

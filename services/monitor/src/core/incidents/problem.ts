@@ -3,6 +3,21 @@ import { type Finding, incidentIdOf, type IncidentInfo } from '@starling/contrac
 import type { WithdrawalReason } from '../rules/withdrawals.js';
 import type { Start } from './stopwatch.js';
 
+export const problemLimits = {
+  /** A victim gets this long to recover after its cause, since a check must probe again and a machine must boot. */
+  recoveryMs: 120_000,
+  /** After a node restarts, its problems are unknown for this time plus the rule's window, since they may fire again. */
+  restartMs: 15_000,
+  /** A rule with a longer window reports a past event, and will not fire again after a restart. */
+  maxRuleWindowMs: 600_000,
+  /** Maximum number of one node's problems that are inhibited or unknown. Further problems end as `unknown`. */
+  maxHiddenPerNode: 100,
+  maxHiddenOfNetwork: 5_000,
+  /** How long and how many resolved critical problems are kept for a sender that has stalled. */
+  endedMs: 600_000,
+  maxEnded: 1_000,
+} as const;
+
 /** The decision that has taken a machine off the roster. `replaced`: another node of the same name runs. */
 export type Removal = 'forgotten' | 'left' | 'revoked' | 'replaced';
 
@@ -62,6 +77,29 @@ export interface Problem extends SavedProblem {
   readonly hasOutlastedCause: boolean;
   /** The id of the incident for as long as this problem is its cause. `rootOf(problem)` has the id of any problem. */
   readonly incidentId: string;
+}
+
+type Writable<Value> = { -readonly [Field in keyof Value]: Value[Field] };
+
+/** A problem as the tracker sees it. The times in the added fields are on the monotonic clock. */
+export interface Tracked extends Writable<Problem> {
+  cause: Tracked | null;
+  /** The cause that this problem has outlasted. */
+  formerRoot?: Tracked;
+  readonly addedAtMs: number;
+  /** When this node first saw the problem, or the oldest problem whose incident this problem has taken over. */
+  openedAtMs: number;
+  /** When the problem last had a reason to be a victim of `cause`. */
+  linkedAtMs: number;
+  /** Since when the finding has had its present text, and for how long it had the text of `worst`. */
+  textSinceMs: number;
+  worstForMs: number;
+  /** Since when the finding has been gone although its node could report it; otherwise null. */
+  goodSinceMs: number | null;
+  /** When the last outage among the victims was resolved. */
+  harmEndedAtMs?: number;
+  /** True if another incident has taken this problem over while nobody could see this problem. */
+  wasAbsorbedUnseen?: boolean;
 }
 
 /** What features can ask of the tracker. */

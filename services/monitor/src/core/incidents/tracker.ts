@@ -1,8 +1,8 @@
 /**
  * The tracker owns the life of every problem. Features only report what is wrong now, so the tracker compares each list
  * of findings with the problems that it knows. It decides whether a vanished finding is over (outcome.ts), keeps the
- * worst text, and remembers which incident a problem belongs to. The incident log, the notifier, the events and
- * Prometheus all read these decisions, and make none of their own.
+ * worst text, and remembers which incident a problem belongs to (victim-links.ts). The incident log, the notifier,
+ * the events and Prometheus all read these decisions, and make none of their own.
  *
  * For example, `shop` goes down, and a few seconds later the closed port of its database is found. The port becomes the
  * cause, and takes over the id of the shop's incident. When the port is open again, the shop stays its victim for two
@@ -11,66 +11,34 @@
 import { factsOf, type Finding, incidentIdOf, type NodeStatus, startMsOf } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import { isAbsence, kindOf } from '../findings/finding-kinds.js';
-import { allExceptions, type ExceptionSwitch, findException, holds } from '../findings/exceptions.js';
+import { allExceptions, type ExceptionSwitch, holds } from '../findings/exceptions.js';
 import { isOfMostMachines } from '../causes/most-machines.js';
 import { parseSubject } from '../causes/subject.js';
 import {
-  idExceptions,
   isMuted,
   latenessExplainsNothing,
   muteOutlastsReboot,
   pausedVictimStaysQuiet,
-  refutedLinkEndsAtOnce,
-  restartContinuesIncident,
   silenceOutlastsCause,
 } from './exceptions.js';
 import { compareBadness } from './incident.js';
-import { isPortFault, isRelocated, type Observation, verdictsIn, workloadOf } from './outcome.js';
+import { isPortFault, type Observation, verdictsIn, workloadOf } from './outcome.js';
 import { PastEvents } from './past-events.js';
-import { type Problem, type Problems, rootOf, type SavedProblem, type Verdict } from './problem.js';
+import {
+  type Problem,
+  problemLimits,
+  type Problems,
+  rootOf,
+  type SavedProblem,
+  type Tracked,
+  type Verdict,
+} from './problem.js';
 import { Stopwatch } from './stopwatch.js';
 import { withQuietIf } from '../findings/quiet.js';
+import { VictimLinks } from './victim-links.js';
 
 /** Clocks and probers date the same start a little differently after a restart. */
 const startToleranceMs = 30_000;
-
-export const problemLimits = {
-  /** A victim gets this long to recover after its cause, since a check must probe again and a machine must boot. */
-  recoveryMs: 120_000,
-  /** After a node restarts, its problems are unknown for this time plus the rule's window, since they may fire again. */
-  restartMs: 15_000,
-  /** A rule with a longer window reports a past event, and will not fire again after a restart. */
-  maxRuleWindowMs: 600_000,
-  /** Maximum number of one node's problems that are inhibited or unknown. Further problems end as `unknown`. */
-  maxHiddenPerNode: 100,
-  maxHiddenOfNetwork: 5_000,
-  /** How long and how many resolved critical problems are kept for a sender that has stalled. */
-  endedMs: 600_000,
-  maxEnded: 1_000,
-} as const;
-
-type Writable<Value> = { -readonly [Field in keyof Value]: Value[Field] };
-
-/** The times in the added fields are on the monotonic clock. */
-interface Tracked extends Writable<Problem> {
-  cause: Tracked | null;
-  /** The cause that this problem has outlasted. */
-  formerRoot?: Tracked;
-  readonly addedAtMs: number;
-  /** When this node first saw the problem, or the oldest problem whose incident this problem has taken over. */
-  openedAtMs: number;
-  /** When the problem last had a reason to be a victim of `cause`. */
-  linkedAtMs: number;
-  /** Since when the finding has had its present text, and for how long it had the text of `worst`. */
-  textSinceMs: number;
-  worstForMs: number;
-  /** Since when the finding has been gone although its node could report it; otherwise null. */
-  goodSinceMs: number | null;
-  /** When the last outage among the victims was resolved. */
-  harmEndedAtMs?: number;
-  /** True if another incident has taken this problem over while nobody could see this problem. */
-  wasAbsorbedUnseen?: boolean;
-}
 
 export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume'> {
   /** Tells whether a start lies within an ended incident of the same finding, whose id must not be used again. */
@@ -80,6 +48,7 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
   readonly #ruleWindowMs: (rule: string) => number;
   readonly #exceptions: ExceptionSwitch;
   readonly #stopwatch: Stopwatch;
+  readonly #links: VictimLinks;
   readonly #pastEvents = new PastEvents();
   /** The resolved critical problems, oldest first, each with the time of its end on the monotonic clock. */
   readonly #ended = new Map<Problem, number>();
@@ -93,6 +62,7 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
     this.#stopwatch = new Stopwatch(start);
     this.#exceptions = exceptions;
     this.#ruleWindowMs = ruleWindowMs;
+    this.#links = new VictimLinks(this.#open, () => this.#now, exceptions);
   }
 
   open(): Iterable<Problem> {
@@ -107,7 +77,7 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
     const problem = this.#open.get(finding.key) ?? this.#add(finding, 'unknown');
     if (problem.state === 'firing') return problem;
     const root = rootOf((cause ?? problem) as Tracked);
-    if (cause !== undefined && root !== problem) this.#link(problem, root);
+    if (cause !== undefined && root !== problem) this.#links.link(problem, root);
     // A restart does not prolong the time that a victim gets to recover.
     if (root.end !== null) problem.linkedAtMs -= Math.max(0, this.#now.wallMs - root.end.atMs);
     if (end !== null) {
@@ -141,8 +111,8 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
     const vanished = problems.filter((problem) => !firing.has(problem));
     if (vanished.length > 0) this.#onVanished(vanished, firing, observation, nodeOf);
     for (const problem of problems)
-      if (holds(latenessExplainsNothing, problem, this.#exceptions)) this.#dissolve(problem, problems);
-    this.#groupUnderCauses(problems);
+      if (holds(latenessExplainsNothing, problem, this.#exceptions)) this.#links.dissolve(problem, problems);
+    this.#links.groupUnderCauses(problems);
     return problems;
   }
 
@@ -220,7 +190,7 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
     // A cause that was out of sight for a moment, as during a restart of its node, is no victim of its stand-in.
     const isCauseAgain = problem.wasAbsorbedUnseen === true && finding.role === 'cause';
     if (isCauseAgain && problem.cause?.finding.suspicion === undefined && problem.cause?.state === 'firing')
-      this.#release(problem);
+      this.#links.release(problem);
     problem.wasAbsorbedUnseen = false;
     problem.state = 'firing';
     problem.wasSeen = true;
@@ -279,7 +249,7 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
       }
       // An inhibited problem does not become visible because its machine has gone missing.
       if (verdict.state !== 'unknown' || problem.state !== 'inhibited') problem.state = verdict.state;
-      if (verdict.state === 'inhibited') this.#succeed(problem, this.#open.get(verdict.byKey ?? ''));
+      if (verdict.state === 'inhibited') this.#links.succeed(problem, this.#open.get(verdict.byKey ?? ''));
       if (verdict.state === 'ended') this.#end(problem, verdict);
     }
     const hidden = vanished.filter(({ state }) => state !== 'ended');
@@ -346,113 +316,6 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume
     const byKey = members.find(({ state }) => state === 'firing')?.finding.causeKey;
     return byKey === undefined ? { state: 'unknown' } : { state: 'inhibited', byKey };
   }
-
-  /** An inhibited problem joins the incident of the finding that inhibits it. */
-  #succeed(problem: Tracked, successor: Tracked | undefined): void {
-    const hasCause = problem.cause !== null && rootOf(problem).state !== 'ended';
-    if (successor === undefined || !problem.wasSeen || hasCause) return;
-    // A fault of the network that returns to its earlier location leads its incident again.
-    if (rootOf(successor) === problem && isRelocated(successor.finding, problem.finding))
-      this.#passId(this.#release(successor), successor);
-    if (rootOf(successor) !== problem) this.#absorb(problem, rootOf(successor));
-  }
-
-  #groupUnderCauses(problems: readonly Tracked[]): void {
-    const nowMs = this.#now.monotonicMs;
-    const causeOf = (problem: Tracked): Tracked | undefined => {
-      const cause = problem.state === 'firing' ? this.#open.get(problem.finding.causeKey ?? '') : undefined;
-      return cause === undefined || isGuessDuringRecovery(problem, cause) ? undefined : cause;
-    };
-    const formerRoots = new Set<Tracked>();
-    for (const problem of problems) {
-      if (problem.cause === null || problem.state === 'ended') continue;
-      const root = rootOf(problem);
-      const isLinked = problem.state === 'firing' ? causeOf(problem) !== undefined : root.state !== 'ended';
-      const causeAgeMs = this.#now.wallMs - root.startMs;
-      if (isLinked) problem.linkedAtMs = nowMs;
-      else if (nowMs - problem.linkedAtMs >= recoveryMsOf(problem)) formerRoots.add(this.#outlast(problem));
-      else if (holds(refutedLinkEndsAtOnce, { victim: problem, causeAgeMs }, this.#exceptions)) this.#release(problem);
-    }
-    for (const victim of problems) {
-      const cause = causeOf(victim);
-      if (cause === undefined || cause === victim) continue;
-      // In a cycle of services, the cause and its victim can change places.
-      if (cause.cause !== null && rootOf(cause) === victim) {
-        this.#release(cause);
-        this.#passId(victim, cause);
-      }
-      const before = rootOf(victim);
-      if (this.#isAftermath(cause, before)) this.#link(cause, before);
-      const root = rootOf(cause);
-      const isHidden = before.state === 'inhibited' || before.state === 'unknown';
-      if (before !== root && (before === victim || (isHidden && !formerRoots.has(before)))) this.#absorb(before, root);
-      this.#link(victim, root);
-    }
-  }
-
-  /** Returns true if a new cause belongs to the recovery of the former cause of its victim. */
-  #isAftermath(cause: Tracked, former: Tracked): boolean {
-    if (former.end === null || cause.cause !== null || cause.hasVictims || cause.hasOutlastedCause) return false;
-    const isRecent = this.#now.wallMs - former.end.atMs < problemLimits.recoveryMs;
-    return (
-      isRecent && holds(restartContinuesIncident, { former: former.finding, next: cause.finding }, this.#exceptions)
-    );
-  }
-
-  /** Makes one incident part of another. A new cause takes the id of the older incident, which people already have. */
-  #absorb(former: Tracked, root: Tracked): void {
-    const isOlder = isIncident(former) && former.openedAtMs < root.openedAtMs;
-    const causeAgeMs = isIncident(root) ? this.#now.monotonicMs - root.addedAtMs : null;
-    if (isOlder && !findException(idExceptions, { former, causeAgeMs }, this.#exceptions)) this.#passId(former, root);
-    this.#link(former, root);
-    former.wasAbsorbedUnseen = former.state === 'unknown';
-  }
-
-  #passId(former: Tracked, root: Tracked): void {
-    root.incidentId = former.incidentId;
-    root.openedAtMs = former.openedAtMs;
-  }
-
-  #link(victim: Tracked, root: Tracked): void {
-    if (victim.cause !== null && victim.incidentId !== root.incidentId) this.#leaveIdBehind(victim);
-    victim.cause = root;
-    victim.linkedAtMs = this.#now.monotonicMs;
-    victim.hasOutlastedCause = false;
-    root.hasVictims = true;
-  }
-
-  /** A node that was only late has explained nothing, so its victims are again the incidents that they were before. */
-  #dissolve(late: Tracked, problems: readonly Tracked[]): void {
-    for (const problem of problems) if (problem.cause === late) problem.cause = null;
-    late.incidentId = incidentIdOf(late.finding.key, late.startMs);
-    late.hasVictims = false;
-  }
-
-  /** Releases a victim. If its root was only a lead and has vanished, the victim continues the incident as its new root. */
-  #outlast(victim: Tracked): Tracked {
-    const root = this.#release(victim);
-    if (root.state !== 'unknown' || !isLeadOf(root, victim)) return root;
-    root.state = 'inhibited';
-    this.#passId(root, victim);
-    this.#link(root, victim);
-    return root;
-  }
-
-  /** Makes a victim an incident of its own, and returns its former root. */
-  #release(victim: Tracked): Tracked {
-    const root = rootOf(victim);
-    this.#leaveIdBehind(victim);
-    victim.cause = null;
-    victim.formerRoot = root;
-    victim.hasOutlastedCause = true;
-    return root;
-  }
-
-  /** A victim that leaves the incident to which it has given its id gets a new id, so that no id names two incidents. */
-  #leaveIdBehind(victim: Tracked): void {
-    if (victim.incidentId === rootOf(victim).incidentId)
-      victim.incidentId = incidentIdOf(victim.finding.key, this.#now.wallMs);
-  }
 }
 
 /**
@@ -470,31 +333,11 @@ function isUnprovenPort(problem: Problem, harming: ReadonlySet<Problem>): boolea
   return harming.has(root) && (root === problem || isOfItsClients);
 }
 
-/** A victim whose cause has just ended is probably recovering, so an older fault that is merely possible does not take over. */
-function isGuessDuringRecovery(victim: Tracked, cause: Tracked): boolean {
-  const { end } = rootOf(victim);
-  return victim.finding.certainty === 'possible' && end !== null && cause.addedAtMs < victim.linkedAtMs;
-}
-
-function isLeadOf({ finding }: Problem, { state, finding: harm }: Problem): boolean {
-  return state === 'firing' && harm.about !== undefined && factsOf(finding).symptom === harm.about;
-}
-
 function isOutageOfSite({ finding }: Problem): boolean {
   const { isProbedOutage = false } = kindOf(finding.cause);
   return isProbedOutage && finding.isQuiet !== true && factsOf(finding).declaredBy !== undefined;
 }
 
-/** A mute that outlasts its cause has a stated limit, so only a finding that alerts gets the longer time. */
-function recoveryMsOf({ finding }: Problem): number {
-  const ownMs = finding.isQuiet === true ? undefined : kindOf(finding.cause).recoveryMs;
-  return ownMs ?? problemLimits.recoveryMs;
-}
-
 function isRecovery(verdict: Verdict): boolean {
   return verdict.state === 'ended' && verdict.outcome === 'resolved';
-}
-
-function isIncident({ hasVictims, finding }: Problem): boolean {
-  return hasVictims || finding.isQuiet !== true;
 }

@@ -22,7 +22,7 @@ import { placeSubjectOf } from '../../core/causes/subject.js';
 import { mayVanish } from '@starling/telemetry/members/ephemeral/record';
 import { nodeById } from '@starling/telemetry/members/find-node';
 import { type FinderView, type FindingDraft, runFinders } from '../../core/findings/finder.js';
-import { problemLimits } from '../../core/incidents/tracker.js';
+import { problemLimits } from '../../core/incidents/problem.js';
 import { isShutOut } from '../../records/expired-certificates.js';
 
 const maxNameBytes = 63;

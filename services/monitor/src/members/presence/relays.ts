@@ -13,7 +13,7 @@ import type { KnownNetwork } from '@starling/telemetry/feature/feature';
 import { nodeById } from '@starling/telemetry/members/find-node';
 import { isAbsence } from '../../core/findings/finding-kinds.js';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { problemLimits } from '../../core/incidents/tracker.js';
+import { problemLimits } from '../../core/incidents/problem.js';
 import { withQuietIf } from '../../core/findings/quiet.js';
 import { nodesOf } from './lost-places.js';
 
