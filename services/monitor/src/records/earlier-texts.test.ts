@@ -1,6 +1,6 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { factsOfReport, isEndingUnknown, portFaultOf } from './earlier-texts.js';
+import { isEndingUnknown, isScaledToZeroIn, podFactsOf, portFaultOf } from './earlier-texts.js';
 import { agreeOnReports } from './kubernetes/agreement.js';
 import type { ReportFacts } from './kubernetes/report-facts.js';
 import { describeProblem } from './kubernetes/report-texts.js';
@@ -13,14 +13,14 @@ it.each<[string, ReportFacts]>([
   ['its pods keep failing: the containers crash', { obstacle: 'crash', isRecurring: true }],
 ])('the reason "%s" of release 0.6.0 is still written and understood', (reason, facts) => {
   expect(describeProblem(false, facts)).toBe(reason);
-  expect(factsOfReport(fact('shop/web', 'died', reason))).toEqual(facts);
-  expect(factsOfReport(fact('shop/web', 'died', `${reason} (last known)`))).toEqual(facts);
+  expect(podFactsOf(fact('shop/web', 'died', reason))).toEqual(facts);
+  expect(podFactsOf(fact('shop/web', 'died', `${reason} (last known)`))).toEqual(facts);
 });
 
 it('the words of a report that has facts decide nothing', () => {
-  expect(factsOfReport({ ...fact('shop/web', 'died', 'the containers crash'), facts: {} })).toEqual({});
-  expect(factsOfReport({ ...fact('shop/web', 'unserved', 'was scaled to zero'), facts: {} })).toEqual({});
-  expect(factsOfReport(fact('shop/web', 'unserved', 'was scaled to zero'))).toEqual({ isScaledToZero: true });
+  expect(podFactsOf({ ...fact('shop/web', 'died', 'the containers crash'), facts: {} })).toEqual({});
+  expect(isScaledToZeroIn({ ...fact('shop/web', 'unserved', 'was scaled to zero'), facts: {} })).toBe(false);
+  expect(isScaledToZeroIn(fact('shop/web', 'unserved', 'was scaled to zero'))).toBe(true);
 });
 
 it('the facts follow the bytes that release 0.6.0 reads', () => {
@@ -46,9 +46,9 @@ it.each([
     isStarting: false,
     reports: [vote],
   }));
-  expect(
-    agreeOnReports(members, (unixMs) => unixMs <= 0).reports.map((report) => factsOfReport(report).obstacle),
-  ).toEqual([obstacle]);
+  expect(agreeOnReports(members, (unixMs) => unixMs <= 0).reports.map((report) => podFactsOf(report).obstacle)).toEqual(
+    [obstacle],
+  );
 });
 
 it('the faults of a port come from its facts, or from the text of release 0.6.0', () => {

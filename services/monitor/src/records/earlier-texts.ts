@@ -4,7 +4,7 @@
  */
 import { describeFinding, type Facts, factsOf, type Finding, gapReasonOf } from '@starling/contract';
 import { type DeclaredChange, declaredTypes, noDetails, undos } from './kubernetes/declared-change.js';
-import { obstacles, type ReportFacts } from './kubernetes/report-facts.js';
+import { obstacles, type PodFacts } from './kubernetes/report-facts.js';
 import {
   deletedText,
   describeChange,
@@ -18,14 +18,9 @@ import {
 } from './kubernetes/report-texts.js';
 import type { Report } from './kubernetes/reports.js';
 
-const statesWithObstacle: ReadonlySet<string> = new Set(['died', 'down', 'stuck', 'blocked']);
-
-/** Returns the facts of a Kubernetes report, except for a change. A report may have only a `reason`. */
-export function factsOfReport(report: Report): Omit<ReportFacts, 'change'> {
-  const { state, facts } = report;
-  if (facts !== undefined) return facts;
-  if (state === 'unserved') return report.reason === scaledToZero ? { isScaledToZero: true } : {};
-  if (!statesWithObstacle.has(state)) return {};
+/** Returns why pods do not run, given the report of a workload's problem or of a blocked machine. */
+export function podFactsOf(report: Pick<Report, 'reason' | 'facts'>): PodFacts {
+  if (report.facts !== undefined) return report.facts;
   const { reason } = splitReason(report);
   const obstacle = obstacles.find((known) => reason.endsWith(obstacleTexts[known]));
   const count = reason.startsWith(onlyPodIsNotReady) ? '1' : /^0 of (.+) pods are ready/.exec(reason)?.[1];
@@ -36,19 +31,24 @@ export function factsOfReport(report: Report): Omit<ReportFacts, 'change'> {
   };
 }
 
+/** Returns true if the report of a Service's fault says that its workloads were scaled to zero. */
+export function isScaledToZeroIn({ reason, facts }: Pick<Report, 'reason' | 'facts'>): boolean {
+  return facts === undefined ? reason === scaledToZero : facts.isScaledToZero === true;
+}
+
 /** Returns true if the kubelet of a silent machine still works. The record `machines` says so only in its `reason`. */
 export function hasUnreachablePods({ reason }: Pick<Report, 'reason'>): boolean {
   return reason === unreachablePods;
 }
 
 /** Separates the mark `(last known)` from a reason. The mark has the same form in all releases. */
-export function splitReason({ reason }: Report): { readonly reason: string; readonly mark: string } {
+export function splitReason({ reason }: Pick<Report, 'reason'>): { readonly reason: string; readonly mark: string } {
   const mark = reason.endsWith(lastKnownMark) ? lastKnownMark : '';
   return { reason: reason.slice(0, reason.length - mark.length), mark };
 }
 
 /** Returns the words for a run of a CronJob that hangs, or ''. No release has a fact for that run beside the `reason`. */
-export function hangOfCronJob({ reason }: Report): string {
+export function hangOfCronJob({ reason }: Pick<Report, 'reason'>): string {
   return reason.startsWith(unendingRun) ? unendingRun : '';
 }
 
@@ -63,7 +63,7 @@ export function isExplanationOf(savedText: string, text: string): boolean {
 }
 
 /**
- * Returns the change of a report in the state `changed`, or null if only a later release understands the change. The text
+ * Returns the change of a report about changed fields, or null if only a later release understands the change. The text
  * of a report without facts may be cut, so it yields no values of fields.
  */
 export function changeOfReport({ name, reason, facts }: Report): DeclaredChange | null {

@@ -20,7 +20,8 @@ import { describeMissingPage } from '../../records/entrances/missing-page.js';
 import { entrancesKind } from '../../records/entrances/record.js';
 import { unwatchedSites } from '../../records/entrances/unwatched.js';
 import { podEdgesKind } from '../../records/kubernetes/pod-edges.js';
-import { workloadCoverage, workloadsKind } from '../../records/kubernetes/workloads-record.js';
+import { workloadCoverage } from '../../records/kubernetes/reported-clusters.js';
+import { workloadsKind } from '../../records/kubernetes/workloads-record.js';
 import { senderKind } from '../../records/notification-records.js';
 import { type Gap, gapOf } from './gap.js';
 

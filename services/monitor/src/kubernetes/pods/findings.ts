@@ -9,7 +9,7 @@ import { append } from '../../records/kubernetes/agreement.js';
 import { withOwners } from '../../records/kubernetes/owners.js';
 import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
 import { reportedMachines } from '../../records/kubernetes/reported-machines.js';
-import { reportedClusters } from '../../records/kubernetes/workloads-record.js';
+import { reportedWorkload } from '../../records/kubernetes/reported-clusters.js';
 import { containerFaults, type ContainerProblem, containersKind } from './record.js';
 import { quietIf, withQuietIf } from '../../core/findings/quiet.js';
 
@@ -108,16 +108,10 @@ function statementOfProblems(problems: readonly PlacedProblem[], machine: string
 /** Returns the problems of all live machines. Restarts of containers that exit with 0 are left out. */
 function problemsByWorkload(view: FinderView): ReadonlyMap<string, readonly PlacedProblem[]> {
   const byWorkload = new Map<string, PlacedProblem[]>();
-  let finishing: ReadonlySet<string> | undefined;
   for (const { id, state } of view.nodes)
     for (const problem of state === 'alive' ? (view.record(containersKind, id)?.problems ?? []) : []) {
-      finishing ??= new Set(
-        reportedClusters(view).flatMap(({ reports }) =>
-          reports.flatMap((report) => (report.state === 'finishes' ? report.name : [])),
-        ),
-      );
       const workload = workloadOfPod(problem.name.split(' ', 1)[0] ?? '');
-      if (problem.fault !== 'crash-loop' || !finishing.has(workload))
+      if (problem.fault !== 'crash-loop' || !reportedWorkload(view, workload).isFinishing)
         append(byWorkload, workload, { ...problem, node: id, workload });
     }
   return byWorkload;

@@ -6,16 +6,16 @@ import { groupBy, happened, listOf, type Statement, unableTo } from '@starling/c
 import { type GraphPart, type Need, type SubjectId, subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
 import { togetherMs } from '../../core/findings/began-together.js';
-import { factsOfReport } from '../../records/earlier-texts.js';
 import type { Call } from '../../records/kubernetes/pod-edges.js';
 import { scaledToZero } from '../../records/kubernetes/report-texts.js';
 import {
   type ReportedCluster,
-  reportedClusters,
-  reportsAbout,
-  type WorkloadReport,
-} from '../../records/kubernetes/workloads-record.js';
-import { hasOwnFault, obstacleOf } from './obstacles.js';
+  reportedService,
+  reportedState,
+  reportedWorkload,
+} from '../../records/kubernetes/reported-clusters.js';
+import type { ServiceFault, WorkloadProblem } from '../../records/kubernetes/workload-types.js';
+import { hasOwnFault } from './obstacles.js';
 import { callMapOf, isController, isRouter } from './routers.js';
 import { quietIf } from '../../core/findings/quiet.js';
 import { isFailing } from '../../records/used-ports.js';
@@ -27,20 +27,20 @@ const rolloutMs = 10 * 60_000;
 
 /** @param view the view of the cluster's own nodes */
 export function callFindings(cluster: ReportedCluster, view: FinderView): FindingDraft[] {
-  const { reports, scope } = cluster;
+  const { problems, serviceFaults, scope } = cluster;
   const isNotifying = notifiesAboutApplications(cluster);
   const failing = [...callMapOf(view).byService.values()].flatMap((calls) => [
     ...groupBy(calls.filter(isFailing), ({ caller }) => caller).values(),
   ]);
   return [
     ...failing.flatMap((calls) => unreachableFinding(calls, isNotifying, view)),
-    ...reports.flatMap((report) => (report.state === 'unserved' ? unservedFinding(report, view) : [])),
-    ...sharedNeedFindings(reports, view),
+    ...serviceFaults.filter(({ type }) => type === 'no-server').map((fault) => unservedFinding(fault, view)),
+    ...sharedNeedFindings(problems, view),
   ].map((finding) => ({ ...finding, id: `${finding.id}:${scope}` }));
 }
 
-export function notifiesAboutApplications({ isNotifying, reports }: ReportedCluster): boolean {
-  return isNotifying && reports.some(({ state }) => state === 'notifies');
+export function notifiesAboutApplications(cluster: ReportedCluster): boolean {
+  return cluster.isNotifying && cluster.notifiesAboutApplications;
 }
 
 /** @param calls the failing edges from one workload to one Service, on all machines */
@@ -48,19 +48,15 @@ function unreachableFinding(calls: readonly Call[], isNotifying: boolean, view: 
   const [first] = calls;
   if (first === undefined) return [];
   const { caller, target, port } = first;
-  const fault = reportsAbout(view, target).find(({ state }) => state === 'unready' || state === 'unserved');
+  const [fault] = reportedService(view, target).faults;
   // A caller needs time to notice that its server has returned.
   if (fault === undefined && calls.every(({ awaitsServer }) => awaitsServer)) return [];
   // The pods of a caller that was scaled to zero or deleted may take minutes to end.
-  const stop = reportsAbout(view, caller).find(({ state }) => state === 'stopped');
-  if (Date.parse(view.asOf.time) - (stop?.sinceMs ?? 0) < terminationMs) return [];
+  const { stoppedAtMs = 0 } = reportedWorkload(view, caller);
+  if (Date.parse(view.asOf.time) - stoppedAtMs < terminationMs) return [];
   const sinceMs = failingSinceMs(calls, view);
-  let isConfirmed = calls.some(({ state }) => state === 'failing');
-  // The rules for workloads decide how long a server may take to start.
-  if (fault?.state === 'unready') isConfirmed = fault.isOverdue;
-  if (fault?.state === 'unserved') isConfirmed ||= Date.parse(view.asOf.time) - sinceMs >= unservedMs;
   const attempts = calls.every(({ isRefused }) => isRefused) ? 'are refused' : 'get no answer';
-  const reason = fault !== undefined && isScaledToZero(fault) ? `it ${scaledToZero}` : fault?.reason;
+  const reason = fault?.isScaledToZero === true ? `it ${scaledToZero}` : fault?.reason;
   const others = callersOf(target, view, ({ state }) => state === 'working').filter((other) => other !== caller);
   const reporters = [...new Set(calls.map(({ node }) => view.nameOf(node)))].sort();
   const comparison = fault === undefined && others.length > 0 ? `${listOf(others)} can` : '';
@@ -76,17 +72,23 @@ function unreachableFinding(calls: readonly Call[], isNotifying: boolean, view: 
     since: new Date(sinceMs).toISOString(),
     evidence: { workload: caller, kubernetesService: target, port, reporters: listOf(reporters) },
     ...quietIf({ 'applications-only-shown': !isNotifying }),
-    suspicion: isConfirmed ? undefined : 'early',
+    suspicion: isConfirmed(calls, fault, view) ? undefined : 'early',
   };
+}
+
+function isConfirmed(calls: readonly Call[], fault: ServiceFault | undefined, view: FinderView): boolean {
+  // The rules for workloads decide how long a server may take to start.
+  if (fault?.type === 'no-ready-pod') return fault.isOverdue;
+  if (calls.some(({ state }) => state === 'failing')) return true;
+  return fault !== undefined && Date.parse(view.asOf.time) - failingSinceMs(calls, view) >= unservedMs;
 }
 
 /**
  * A Service without a server harms nobody by itself, so the finding is listed only with a victim. The callers of a headless
  * Service cannot be seen to fail, so such a Service is also listed alone, as a note.
  */
-function unservedFinding(report: WorkloadReport, view: FinderView): FindingDraft {
-  const { name: service, reason, sinceMs } = report;
-  const isStopped = isScaledToZero(report);
+function unservedFinding(fault: ServiceFault, view: FinderView): FindingDraft {
+  const { name: service, reason, sinceMs, isScaledToZero: isStopped } = fault;
   const failed = callMapOf(view).byService.get(service)?.filter(isFailing) ?? [];
   const awaiting = awaitingCallersOf(service, view);
   const seen = callersOf(service, view, failed.length > 0 ? isFailing : ({ state }): boolean => state !== 'idle');
@@ -103,20 +105,16 @@ function unservedFinding(report: WorkloadReport, view: FinderView): FindingDraft
     ...(isNote && { suspicion: undefined, ...quietIf({ 'no-failed-call': true }) }),
     ...(isAboutCallers && { subject: { type: 'network', nodes: [], name: names } }),
     text: isAboutCallers ? `${names} cannot reach ${service}: ${reason}` : ofService,
-    statement: statementOfUnserved(report, callers),
+    statement: statementOfUnserved(fault, callers),
     ...(isStopped && { evidence: { kubernetesService: service, unserved: 'scaled-to-zero' } }),
   };
 }
 
-function isScaledToZero(report: WorkloadReport): boolean {
-  return factsOfReport(report).isScaledToZero === true;
-}
-
-function statementOfUnserved(report: WorkloadReport, callers: readonly string[]): Statement {
-  const { name: service, reason } = report;
+function statementOfUnserved(fault: ServiceFault, callers: readonly string[]): Statement {
+  const { name: service, reason, isScaledToZero } = fault;
   const names = listOf(callers);
   const isPlural = callers.length > 1;
-  if (isScaledToZero(report)) {
+  if (isScaledToZero) {
     const remark = names && `${names} still ${isPlural ? 'need' : 'needs'} it`;
     return { subject: service, ...happened(scaledToZero), remark, end: 'no longer fails its callers' };
   }
@@ -128,12 +126,12 @@ function statementOfUnserved(report: WorkloadReport, callers: readonly string[])
  * Suspects a Service whose callers have all lost their readiness together, if no other Service explains that. Such a
  * server accepts connections and fails the requests, as after a change of its password.
  */
-function sharedNeedFindings(reports: readonly WorkloadReport[], view: FinderView): FindingDraft[] {
+function sharedNeedFindings(problems: readonly WorkloadProblem[], view: FinderView): FindingDraft[] {
   const unready = new Map<string, number>();
-  for (const report of reports) {
-    if (report.state !== 'died' || obstacleOf(report) !== 'readiness') continue;
-    const rollout = reportsAbout(view, report.name).find(({ state }) => state === 'rollout');
-    if (rollout === undefined || report.sinceMs - rollout.sinceMs > rolloutMs) unready.set(report.name, report.sinceMs);
+  for (const { type, name, obstacle, sinceMs } of problems) {
+    if (type !== 'outage' || obstacle !== 'readiness') continue;
+    const { rolledOutAtMs = -Infinity } = reportedWorkload(view, name);
+    if (sinceMs - rolledOutAtMs > rolloutMs) unready.set(name, sinceMs);
   }
   const { byCaller } = callMapOf(view);
   const callsOf = (caller: string): readonly Call[] => byCaller.get(caller) ?? [];
@@ -144,7 +142,8 @@ function sharedNeedFindings(reports: readonly WorkloadReport[], view: FinderView
     const sinceMs = Math.min(...startsMs, Date.parse(view.asOf.time));
     const isTogether = callers.length >= 2 && Math.max(...startsMs) - sinceMs <= togetherMs.readinessProbes;
     const isExplained =
-      callers.flatMap(callsOf).some(isFailing) || reportsAbout(view, service).some(({ state }) => state === 'unready');
+      callers.flatMap(callsOf).some(isFailing) ||
+      reportedService(view, service).faults.some(({ type }) => type === 'no-ready-pod');
     return isTogether && !isExplained ? { service, callers: listOf(callers), sinceMs } : [];
   });
   return [...groupBy(suspects, ({ callers }) => callers).values()]
@@ -177,9 +176,8 @@ function aboutService(service: string, cause: string, sinceMs: number): Omit<Fin
 }
 
 function awaitingCallersOf(service: string, view: FinderView): string[] {
-  return reportsAbout(view, service).flatMap(({ state, reason }) =>
-    state === 'awaited' && !isRouter(reason, view) ? reason : [],
-  );
+  const awaited = reportedState(view).awaitedServices.filter((other) => other.service === service);
+  return awaited.map(({ caller }) => caller).filter((caller) => !isRouter(caller, view));
 }
 
 function callersOf(service: string, view: FinderView, isWanted: (call: Call) => boolean): string[] {
@@ -219,13 +217,13 @@ export function callGraph(view: FinderView): GraphPart {
 
 function needsOfCaller(workload: string, view: FinderView): Need[] {
   const { byCaller, listeners } = callMapOf(view);
-  const reports = reportsAbout(view, workload);
-  const isOwnFault = reports.some(hasOwnFault);
+  const { problems } = reportedWorkload(view, workload);
+  const isOwnFault = problems.some(hasOwnFault);
   // A workload that is dead makes no calls, which does not mean that it has stopped needing its servers.
-  const isDead = reports.some(({ state }) => state === 'died' || state === 'down');
-  const awaited = (isRouter(workload, view) ? [] : reportedClusters(view))
-    .flatMap((cluster) => cluster.reports.filter(({ state, reason }) => state === 'awaited' && reason === workload))
-    .map(({ name }) => name);
+  const isDead = problems.some(({ type }) => type !== 'stuck-rollout');
+  const awaited = (isRouter(workload, view) ? [] : reportedState(view).awaitedServices)
+    .filter(({ caller }) => caller === workload)
+    .map(({ service }) => service);
   const callsByService = new Map<string, readonly Call[]>([
     ...awaited.map((service) => [service, []] as const),
     ...groupBy(byCaller.get(workload) ?? [], ({ target }) => target),
@@ -248,10 +246,10 @@ function needsOfCaller(workload: string, view: FinderView): Need[] {
 }
 
 function needsOfService(service: string, view: FinderView): Need[] {
-  const leads = reportsAbout(view, service).flatMap(({ state, reason }) => (state === 'leads' ? reason : []));
-  return (leads.length > 0 ? leads : [service]).map((workload) => ({
+  const { workloads } = reportedService(view, service);
+  return (workloads.length > 0 ? workloads : [service]).map((workload) => ({
     subject: subjectId('workload', '', workload),
-    ...(leads.length > 1 && { pool: 'workloads' }),
+    ...(workloads.length > 1 && { pool: 'workloads' }),
   }));
 }
 

@@ -5,7 +5,13 @@
 import { groupBy } from '@starling/contract';
 import type { ApplicationMap } from '../../records/kubernetes/pod-edges.js';
 import { keyOf } from '../../records/kubernetes/reports.js';
-import type { WorkloadReport, WorkloadState } from '../../records/kubernetes/workloads-record.js';
+import {
+  isChangeDetail,
+  isEvent,
+  isOfRevision,
+  isScaling,
+  type WorkloadReport,
+} from '../../records/kubernetes/workloads-record.js';
 
 export const changeLimits = {
   kept: 5_000,
@@ -27,8 +33,6 @@ export const changeLimits = {
   revisions: 400,
 } as const;
 
-const changeStates: readonly WorkloadState[] = ['rollout', 'stopped', 'scaled', 'changed', 'settled'];
-const revisionStates: readonly WorkloadState[] = ['ran', 'replaced'];
 /** A report that is dated further ahead would never be replaced. */
 const clockToleranceMs = 60_000;
 
@@ -64,11 +68,9 @@ export class ChangeLog {
   /** Adds the changes and revisions among the reports of other nodes. An older change does not replace a newer change. */
   inherit(reports: readonly WorkloadReport[], nowMs: number): void {
     const past = reports.filter(({ sinceMs }) => sinceMs <= nowMs + clockToleranceMs);
-    for (const report of past.filter(({ state }) => revisionStates.includes(state)))
-      // A report has no facts while the watchers disagree.
-      if (report.state === 'ran' || report.facts?.change !== undefined) this.#revisions.set(keyOf(report), report);
+    for (const report of past.filter(isOfRevision)) this.#revisions.set(keyOf(report), report);
     for (const key of [...this.#revisions.keys()].slice(0, -changeLimits.revisions)) this.#revisions.delete(key);
-    const changes = past.filter(({ state }) => changeStates.includes(state));
+    const changes = past.filter((report) => isEvent(report) || isChangeDetail(report));
     const names = new Set(changes.map(({ name }) => name));
     const known = [...this.#changes, ...this.#details].filter(({ name }) => names.has(name));
     const timesMs = new Map(known.map((report) => [keyOf(report), report.sinceMs]));
@@ -83,13 +85,8 @@ export class ChangeLog {
   }
 
   add(changes: readonly WorkloadReport[], nowMs: number): void {
-    const isDetail = ({ state }: WorkloadReport): boolean => state === 'changed' || state === 'settled';
-    this.#changes = merge(
-      changes.filter((change) => !isDetail(change)),
-      this.#changes,
-      nowMs,
-    );
-    this.#details = merge(changes.filter(isDetail), this.#details, nowMs);
+    this.#changes = merge(changes.filter(isEvent), this.#changes, nowMs);
+    this.#details = merge(changes.filter(isChangeDetail), this.#details, nowMs);
   }
 
   /** A full record may omit `furtherDetails`, then `routine`, and then `details`. A change can be in two lists. */
@@ -133,7 +130,7 @@ function merge(news: readonly WorkloadReport[], known: readonly WorkloadReport[]
 
 function withFewScalings(changes: readonly WorkloadReport[]): WorkloadReport[] {
   let scalings = 0;
-  return changes.filter(({ state }) => state !== 'scaled' || ++scalings <= changeLimits.scalings);
+  return changes.filter((change) => !isScaling(change) || ++scalings <= changeLimits.scalings);
 }
 
 /** Returns for each workload that may cause a fault how many calls lie between the fault and that workload. */

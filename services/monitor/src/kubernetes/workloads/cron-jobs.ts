@@ -6,7 +6,7 @@ import type { ClusterCronJob, WorkloadSnapshot } from '../../platform/kubernetes
 import type { Obstacle, WorkloadPod } from '../../platform/kubernetes/pods.js';
 import { hangOfCronJob } from '../../records/earlier-texts.js';
 import { unendingRun } from '../../records/kubernetes/report-texts.js';
-import { fact, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
+import type { CronJobFailure } from '../../records/kubernetes/workload-types.js';
 
 export const maxReportedCronJobs = 10;
 /** A pod that lacks its image or its configuration waits for good, so its run counts as failed after this time. */
@@ -45,15 +45,15 @@ export class CronJobReporter {
   /** The status names no failed run, so a report about a first failed run, which is not overdue, is the watchers' memory. */
   report(
     cronJobs: readonly ClusterCronJob[],
-    earlier: readonly WorkloadReport[],
+    earlier: readonly CronJobFailure[],
     nowMs: number,
     blockedPods: readonly WorkloadPod[] = [],
     rejectedJobs: readonly string[] = [],
-  ): WorkloadReport[] {
-    const known = new Map(earlier.flatMap((report) => (report.state === 'run-failed' ? [[report.name, report]] : [])));
+  ): CronJobFailure[] {
+    const known = new Map(earlier.map((failure) => [failure.name, failure]));
     const previous = this.#waits;
     this.#waits = new Map();
-    const reports = cronJobs.flatMap((cronJob) => {
+    const reports = cronJobs.flatMap((cronJob): CronJobFailure | [] => {
       const { name, succeededAtMs, isSuspended, activeJobs } = cronJob;
       if (succeededAtMs === null || isSuspended) return [];
       const report = known.get(name);
@@ -72,10 +72,8 @@ export class CronJobReporter {
       const isOverdue = endedRuns.length === 2 || isBlocked || isLate;
       const hangs = isLate && activeJobs.length > 0 && !isRejected;
       if (!isOverdue && endedRuns.length === 0) return [];
-      return {
-        ...fact(name, 'run-failed', hangs ? unendingRun : '', wait.runsMs[0] ?? cronJob.secondDueAtMs ?? nowMs),
-        isOverdue,
-      };
+      const sinceMs = wait.runsMs[0] ?? cronJob.secondDueAtMs ?? nowMs;
+      return { type: 'failed-runs', name, isOverdue, sinceMs, reason: hangs ? unendingRun : '' };
     });
     return reports
       .sort((a, b) => Number(b.isOverdue) - Number(a.isOverdue) || (a.name < b.name ? -1 : 1))

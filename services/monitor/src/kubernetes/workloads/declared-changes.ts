@@ -16,7 +16,7 @@ import {
   withinRecordLimits,
 } from '../../records/kubernetes/declared-change.js';
 import { firstBackendField, reasonOfChange } from '../../records/kubernetes/report-texts.js';
-import { fact, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
+import { reportOf, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
 
 /** A changed ConfigMap is reported for at most this many of the workloads that read it. */
 const maxReaders = 5;
@@ -42,7 +42,7 @@ export class DeclaredChanges {
     const isSettled = nowMs - (this.#rollouts.get(name) ?? nowMs) >= statusLagMs && ready >= desired && !isRollingOut;
     if (!isSettled) return reports;
     this.#rollouts.delete(name);
-    return [...reports, fact(name, 'settled', '', nowMs)];
+    return [...reports, reportOf.completeRollout(name, nowMs)];
   }
 
   /** Returns the reports about the other objects that were changed, deleted or (Ingresses only) created since the previous round. */
@@ -72,7 +72,7 @@ function reportOfChange(name: string, change: ChangeFacts, atMs: number): Worklo
   // The reason names no tool for a rollout without an author, because watchers of release 0.9.0 must agree on its words.
   const worded: ChangeFacts =
     change.manager === '' && change.undo !== 'scale' ? { ...change, undo: '', argument: '' } : change;
-  return { ...fact(name, 'changed', reasonOfChange(worded), atMs), facts: { change: withinRecordLimits(change) } };
+  return reportOf.change(name, withinRecordLimits(change), reasonOfChange(worded), atMs);
 }
 
 function compareWorkloads(earlier: ClusterWorkload, present: ClusterWorkload): ChangeFacts[] {

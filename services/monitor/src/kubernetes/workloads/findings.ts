@@ -3,31 +3,34 @@ import { describePlace, inState, type Statement, unableTo } from '@starling/cont
 import { clusterNames } from '../../records/kubernetes/cluster-names.js';
 import { type GraphPart, type Need, subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { factsOfReport, hangOfCronJob, splitReason } from '../../records/earlier-texts.js';
+import { hangOfCronJob, splitReason } from '../../records/earlier-texts.js';
 import { append } from '../../records/kubernetes/agreement.js';
 import { describeProblem } from '../../records/kubernetes/report-texts.js';
 import {
   clusterViewOf,
   type ReportedCluster,
   reportedClusters,
-  reportsAbout,
-  type WorkloadReport,
-} from '../../records/kubernetes/workloads-record.js';
+  reportedWorkload,
+} from '../../records/kubernetes/reported-clusters.js';
+import type {
+  BlockedMachine,
+  CronJobFailure,
+  Fault,
+  WorkloadProblem,
+} from '../../records/kubernetes/workload-types.js';
 import { callFindings, callGraph, notifiesAboutApplications } from './calls.js';
 import { hasFailedAfterStart, hasOwnFault, reasons } from './obstacles.js';
 import { dnsCheck } from './services.js';
 import { quietIf } from '../../core/findings/quiet.js';
 
-const detailPattern = /^(pod|container|initContainer|machine|image|restarts|exitCode|lacking)=(.+)$/;
-
 export function workloadFindings(network: FinderView): FindingDraft[] {
   const clusters = reportedClusters(network);
   return clusters.flatMap((cluster) => {
     const view = clusterViewOf(network, cluster.scope);
-    const reported = cluster.reports.flatMap((report) => {
-      if (report.state === 'blocked') return placeFinding(report, cluster, view) ?? [];
-      if (report.state === 'run-failed' && report.isOverdue) return cronJobFinding(report, cluster, view);
-      return lacksPods(report) ? workloadFinding(report, cluster, view) : [];
+    const reported = cluster.faults.flatMap((fault) => {
+      if (fault.type === 'blocked-machine') return placeFinding(fault, cluster, view) ?? [];
+      if (fault.type === 'failed-runs') return fault.isOverdue ? cronJobFinding(fault, cluster, view) : [];
+      return workloadFinding(fault, cluster, view);
     });
     const findings = [...reported, ...callFindings(cluster, view)];
     return clusters.length === 1 ? findings : findings.map(namingCluster(cluster, view));
@@ -51,18 +54,14 @@ function namingCluster({ scope, members }: ReportedCluster, view: FinderView): (
   };
 }
 
-function lacksPods({ state }: WorkloadReport): boolean {
-  return state === 'died' || state === 'down' || state === 'stuck';
-}
-
-/** The watchers have dated a report by their own clocks, and a report must not begin in the future. */
-function sinceOf({ sinceMs }: WorkloadReport, { asOf, isReached }: FinderView): string {
+/** The watchers have dated a fault by their own clocks, and a finding must not begin in the future. */
+function sinceOf({ sinceMs }: Fault, { asOf, isReached }: FinderView): string {
   return isReached(sinceMs) ? new Date(sinceMs).toISOString() : asOf.time;
 }
 
-function cronJobFinding(report: WorkloadReport, cluster: ReportedCluster, view: FinderView): FindingDraft {
-  const { name } = report;
-  const detail = hangOfCronJob(report);
+function cronJobFinding(failure: CronJobFailure, cluster: ReportedCluster, view: FinderView): FindingDraft {
+  const { name } = failure;
+  const detail = hangOfCronJob(failure);
   return {
     subject: { type: 'network', nodes: [], name },
     about: subjectId('workload', '', name),
@@ -77,53 +76,44 @@ function cronJobFinding(report: WorkloadReport, cluster: ReportedCluster, view: 
       ...(detail !== '' && { detail }),
       end: 'has succeeded again',
     },
-    since: sinceOf(report, view),
+    since: sinceOf(failure, view),
     evidence: { workload: name },
     ...quietIf({ 'applications-only-shown': !notifiesAboutApplications(cluster) }),
   };
 }
 
-/** Returns the facts of a pod of the workload, such as its image. */
-function detailsOf(workload: string, view: FinderView): Record<string, string> {
-  const matches = reportsAbout(view, workload).map(
-    ({ state, reason }) => state === 'detail' && detailPattern.exec(reason),
-  );
-  return Object.fromEntries(matches.flatMap((match) => (match ? [[match[1] ?? '', match[2] ?? '']] : [])));
-}
-
-/** Returns the reason of a report. If the pods have several containers, the words name the container that is at fault. */
-function reasonWithContainer(report: WorkloadReport, { container, initContainer }: Record<string, string>): string {
-  const facts = factsOfReport(report);
-  const ofContainer = facts.obstacle && reasons[facts.obstacle].ofContainer;
-  if (ofContainer === undefined || (container ?? initContainer) === undefined) return report.reason;
+/** Returns the reason of a problem. If the pods have several containers, the words name the container that is at fault. */
+function reasonWithContainer(problem: WorkloadProblem, { container, initContainer }: Record<string, string>): string {
+  const ofContainer = problem.obstacle && reasons[problem.obstacle].ofContainer;
+  if (ofContainer === undefined || (container ?? initContainer) === undefined) return problem.reason;
   const name = container === undefined ? `the init container ${initContainer}` : `the container ${container}`;
-  return describeProblem(report.state === 'stuck', facts, ofContainer(name)) + splitReason(report).mark;
+  return describeProblem(problem.type === 'stuck-rollout', problem, ofContainer(name)) + splitReason(problem).mark;
 }
 
 function workloadFinding(
-  report: WorkloadReport,
+  problem: WorkloadProblem,
   { scope, isNotifying }: ReportedCluster,
   view: FinderView,
 ): FindingDraft {
-  const { name, state, isOverdue } = report;
-  const { obstacle, isRecurring } = factsOfReport(report);
-  const cause = state === 'stuck' ? 'rollout-stuck' : 'workload-down';
-  const details = detailsOf(name, view);
+  const { type, name, isOverdue, obstacle, isRecurring } = problem;
+  const isStuck = type === 'stuck-rollout';
+  const cause = isStuck ? 'rollout-stuck' : 'workload-down';
+  const details = reportedWorkload(view, name).podDetails;
   const exit =
     obstacle === 'crash' && details['exitCode'] !== undefined ? ` with exit code ${details['exitCode']}` : '';
   const lacking = obstacle !== undefined && details['lacking'] !== undefined ? ` (${details['lacking']})` : '';
   const text =
-    reasonWithContainer(report, details) + exit + lacking ||
-    (state === 'stuck' ? 'the rollout has passed its deadline' : 'no pod is ready');
+    reasonWithContainer(problem, details) + exit + lacking ||
+    (isStuck ? 'the rollout has passed its deadline' : 'no pod is ready');
   return {
     subject: { type: 'network', nodes: [], name },
     about: subjectId('workload', '', name),
     cause,
     id: `${cause}:${name}:${scope}`,
-    severity: state === 'died' ? 'critical' : 'warning',
+    severity: type === 'outage' ? 'critical' : 'warning',
     text,
-    statement: { subject: name, ...wordsOfWorkload(report), detail: text },
-    since: sinceOf(report, view),
+    statement: { subject: name, ...wordsOfWorkload(isStuck), detail: text },
+    since: sinceOf(problem, view),
     evidence: {
       workload: name,
       ...(obstacle !== undefined && { reason: obstacle }),
@@ -131,26 +121,26 @@ function workloadFinding(
       ...details,
     },
     ...quietIf({
-      'never-worked': state === 'down',
-      'pods-still-ready': state === 'stuck',
+      'never-worked': type === 'failed-start',
+      'pods-still-ready': isStuck,
       'workloads-only-shown': !isNotifying,
     }),
     suspicion: isOverdue ? undefined : 'early',
   };
 }
 
-function wordsOfWorkload({ state }: WorkloadReport): Omit<Statement, 'subject'> {
-  if (state === 'stuck')
+function wordsOfWorkload(isStuck: boolean): Omit<Statement, 'subject'> {
+  if (isStuck)
     return { present: 'has a stuck rollout', past: 'had a stuck rollout', end: 'no longer has a stuck rollout' };
   return { ...inState('down'), end: 'is no longer down' };
 }
 
-function placeFinding(report: WorkloadReport, cluster: ReportedCluster, view: FinderView): FindingDraft | null {
-  const { name, reason, isOverdue } = report;
+function placeFinding(blocked: BlockedMachine, cluster: ReportedCluster, view: FinderView): FindingDraft | null {
+  const { name, reason, isOverdue } = blocked;
   const why = reason && `: ${reason}`;
   const common = {
     cause: 'pods-cannot-start',
-    since: sinceOf(report, view),
+    since: sinceOf(blocked, view),
     ...quietIf({ 'workloads-only-shown': !cluster.isNotifying }),
     suspicion: isOverdue ? undefined : 'early',
   } as const;
@@ -166,7 +156,7 @@ function placeFinding(report: WorkloadReport, cluster: ReportedCluster, view: Fi
     };
   const node = nodesByMachine(cluster, view).get(name);
   if (node === undefined) return null;
-  const isAlone = cluster.members.length > 1 && cluster.reports.filter(({ state }) => state === 'blocked').length === 1;
+  const isAlone = cluster.members.length > 1 && cluster.blockedMachines.length === 1;
   return {
     ...common,
     subject: node,
@@ -215,22 +205,18 @@ function reportedNeeds(view: FinderView): ReadonlyMap<string, readonly Need[]> {
   const needs = new Map<string, Need[]>();
   for (const cluster of reportedClusters(view)) {
     const nodes = nodesByMachine(cluster, view);
-    const started = new Set(
-      cluster.reports.filter((report) => lacksPods(report) && hasFailedAfterStart(report)).map(({ name }) => name),
-    );
-    for (const { name, state, reason } of cluster.reports) {
-      const workload = subjectId('workload', '', name);
-      if (state === 'serves' && reason === dnsCheck)
-        append(needs, subjectId('cluster', '', 'dns'), { subject: workload });
-      else if (state === 'serves') append(needs, subjectId('check', '', reason), { subject: workload, isTarget: true });
-      if (state === 'checked')
-        append(needs, subjectId('check', '', reason), { subject: subjectId('service', '', name) });
-      if (state !== 'placed') continue;
-      const node = reason === '' ? '' : nodes.get(reason);
+    for (const { check, type, name } of cluster.checkTargets) {
+      const subject = subjectId(type, '', name);
+      if (type === 'service') append(needs, subjectId('check', '', check), { subject });
+      else if (check === dnsCheck) append(needs, subjectId('cluster', '', 'dns'), { subject });
+      else append(needs, subjectId('check', '', check), { subject, isTarget: true });
+    }
+    for (const [name, { problems, machines }] of cluster.workloads) {
       // The subject `pods` of a machine needs the kubelet and the machine, so a single edge covers all three.
       // Pods that have started no longer depend on whether new pods can start.
-      const part = started.has(name) ? 'kubelet' : 'pods';
-      if (node !== undefined) append(needs, workload, { subject: subjectId('cluster', node, part) });
+      const part = problems.some(hasFailedAfterStart) ? 'kubelet' : 'pods';
+      for (const node of machines.flatMap((machine) => (machine === '' ? '' : (nodes.get(machine) ?? []))))
+        append(needs, subjectId('workload', '', name), { subject: subjectId('cluster', node, part) });
     }
   }
   return needs;
@@ -238,13 +224,12 @@ function reportedNeeds(view: FinderView): ReadonlyMap<string, readonly Need[]> {
 
 /** Nobody knows which parts of the cluster a workload uses, so a fault of such a part is only a probable cause. */
 function clusterNeeds(workload: string, view: FinderView): Need[] {
-  const reports = reportsAbout(view, workload);
-  const isDns = reports.some(({ state, reason }) => state === 'serves' && reason === dnsCheck);
-  if (reports.some(hasOwnFault)) return [];
+  const { problems, checks } = reportedWorkload(view, workload);
+  if (problems.some(hasOwnFault)) return [];
   // DNS and Services are provided by these workloads, so edges to these parts would form a cycle.
-  const network = isDns || workload.startsWith('kube-system/') ? [] : ['dns', 'services'];
+  const network = checks.includes(dnsCheck) || workload.startsWith('kube-system/') ? [] : ['dns', 'services'];
   // Pods that run keep serving without the control plane, which is needed only to start new pods.
-  const controlPlane = reports.some(lacksPods) ? ['api-server', 'writes', 'scheduler', 'controllers'] : [];
+  const controlPlane = problems.length > 0 ? ['api-server', 'writes', 'scheduler', 'controllers'] : [];
   return [...network, ...controlPlane].map((part) => ({
     subject: subjectId('cluster', '', part),
     origin: 'learned',

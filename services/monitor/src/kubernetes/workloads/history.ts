@@ -1,9 +1,8 @@
 /** Follows one workload over time, and decides from its status whether the workload is dead. */
 import type { ClusterWorkload } from '../../platform/kubernetes/cluster.js';
-import { factsOfReport } from '../../records/earlier-texts.js';
-import type { ReportFacts } from '../../records/kubernetes/report-facts.js';
+import type { PodFacts } from '../../records/kubernetes/report-facts.js';
 import { describeProblem } from '../../records/kubernetes/report-texts.js';
-import type { WorkloadReport } from '../../records/kubernetes/workloads-record.js';
+import type { WorkloadProblem } from '../../records/kubernetes/workload-types.js';
 import { Sustained } from '../../platform/sustained.js';
 import { type Hindrance, type Reason, reasons } from './obstacles.js';
 
@@ -44,19 +43,18 @@ export class WorkloadHistory {
 
   /**
    * @param isNew true if the workload was created while this node was watching
-   * @param inherited the report of the earlier watchers about the workload
+   * @param inherited the problem of the workload that the earlier watchers have reported
    */
-  constructor(workload: ClusterWorkload, isNew: boolean, inherited: WorkloadReport | undefined, nowMs: number) {
+  constructor(workload: ClusterWorkload, isNew: boolean, inherited: WorkloadProblem | undefined, nowMs: number) {
     this.workload = workload;
     this.#revision = workload.revision;
-    this.wasAvailable = inherited === undefined ? workload.ready > 0 && !isNew : inherited.state !== 'down';
-    const isDown = inherited !== undefined && inherited.state !== 'stuck';
+    this.wasAvailable = inherited === undefined ? workload.ready > 0 && !isNew : inherited.type !== 'failed-start';
+    const isDown = inherited !== undefined && inherited.type !== 'stuck-rollout';
     this.#down = new Sustained(isDown && inherited.isOverdue);
     if (isDown) this.#down.update(true, inherited.sinceMs, { forMs: Number.POSITIVE_INFINITY });
     else this.#stuckSinceMs = inherited?.sinceMs ?? null;
-    const { obstacle, isRecurring }: ReportFacts = inherited === undefined ? {} : factsOfReport(inherited);
-    if (obstacle === undefined || isRecurring !== true) return;
-    this.hindrance = { workload: workload.name, machine: '', reason: obstacle };
+    if (inherited?.obstacle === undefined || inherited.isRecurring !== true) return;
+    this.hindrance = { workload: workload.name, machine: '', reason: inherited.obstacle };
     this.#lostAtMs = [nowMs, nowMs];
   }
 
@@ -70,10 +68,10 @@ export class WorkloadHistory {
   }
 
   /**
-   * Evaluates the present status. Returns a report if the workload has no ready pod or its rollout is stuck.
+   * Evaluates the present status. Returns a problem if the workload has no ready pod or its rollout is stuck.
    * @param isFinishing true if the containers exit with 0 and wait for their restart
    */
-  evaluate(met: Hindrance | undefined, isFinishing: boolean, nowMs: number, graceMs: number): WorkloadReport | null {
+  evaluate(met: Hindrance | undefined, isFinishing: boolean, nowMs: number, graceMs: number): WorkloadProblem | null {
     const { name, desired, ready, isPastDeadline, startupMs = 0 } = this.workload;
     this.#noteLoss(isFinishing, nowMs);
     const isSteady = this.#up.update(ready > 0, nowMs, { forMs: graceMs * steadyShare });
@@ -94,15 +92,22 @@ export class WorkloadHistory {
     this.#stuckSinceMs = isStuck ? (this.#stuckSinceMs ?? nowMs) : null;
     const { sinceMs, isFiring } = this.#down;
     if (sinceMs === null && !isStuck) this.hindrance = undefined;
-    const why: ReportFacts = this.hindrance === undefined ? {} : { obstacle: this.hindrance.reason };
+    const why: PodFacts = this.hindrance === undefined ? {} : { obstacle: this.hindrance.reason };
     if (sinceMs !== null && (isFiring || isEmpty || isLoop)) {
-      const facts: ReportFacts = { ...why, desiredPods: desired, ...(isLoop && { isRecurring: true }) };
+      const facts: PodFacts = { ...why, desiredPods: desired, ...(isLoop && { isRecurring: true }) };
       const reason = describeProblem(false, facts);
-      return { name, state: this.wasAvailable ? 'died' : 'down', isOverdue: isFiring, sinceMs, reason, facts };
+      return {
+        type: this.wasAvailable ? 'outage' : 'failed-start',
+        name,
+        isOverdue: isFiring,
+        sinceMs,
+        reason,
+        ...facts,
+      };
     }
     if (this.#stuckSinceMs === null) return null;
     const reason = describeProblem(true, why);
-    return { name, state: 'stuck', isOverdue: true, sinceMs: this.#stuckSinceMs, reason, facts: why };
+    return { type: 'stuck-rollout', name, isOverdue: true, sinceMs: this.#stuckSinceMs, reason, ...why };
   }
 
   /** A container without a readiness probe is ready for a moment before each crash, and losing that moment does not count. */

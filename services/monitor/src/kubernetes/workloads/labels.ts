@@ -3,7 +3,7 @@
  * labels of a cluster, so only the named keys of the namespaces and workloads in trouble are reported.
  */
 import type { ClusterNamespace, Labels } from '../../platform/kubernetes/pods.js';
-import { fact, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
+import { reportOf, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
 
 /** The labels of namespaces come first, because one of them serves many workloads. */
 const maxLabels = 48;
@@ -22,7 +22,7 @@ export function labelReports({ keys, troubled, namespaces, labelsOf }: LabelRoun
 } {
   const names = new Set(troubled.map((name) => name.split('/')[0]));
   const reportsOf = (name: string, labels: Labels = {}): WorkloadReport[] =>
-    keys.flatMap((key) => (Object.hasOwn(labels, key) ? fact(name, 'labelled', `${key}=${labels[key]}`) : []));
+    keys.flatMap((key) => (Object.hasOwn(labels, key) ? reportOf.label(name, key, String(labels[key])) : []));
   const all = [
     ...namespaces
       .filter(({ name }) => names.has(name))

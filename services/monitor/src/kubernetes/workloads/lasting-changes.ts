@@ -11,7 +11,8 @@ import { confirmedEntries } from '../../core/replicated/confirmed-entries.js';
 import { ofCluster } from '@starling/telemetry/replicated/handover';
 import { decodeStored, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { keyOf } from '../../records/kubernetes/reports.js';
-import { reportedClusters, type WorkloadReport, workloadsKind } from '../../records/kubernetes/workloads-record.js';
+import { reportedClusters } from '../../records/kubernetes/reported-clusters.js';
+import { type WorkloadReport, workloadsKind } from '../../records/kubernetes/workloads-record.js';
 import { ChangeLog } from './changes.js';
 
 interface ClusterChanges<Report = WorkloadReport> {

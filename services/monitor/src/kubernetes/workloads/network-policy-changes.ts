@@ -12,7 +12,7 @@ import {
 } from '../../platform/kubernetes/network-policies.js';
 import { type ChangeFacts, type FieldChange, noDetails } from '../../records/kubernetes/declared-change.js';
 import { reasonOfChange } from '../../records/kubernetes/report-texts.js';
-import { fact, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
+import { reportOf, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
 import { fieldChangeOf } from './declared-changes.js';
 
 /** An older policy that appears has only become visible, as when a right returns. The clocks of the machines differ. */
@@ -52,7 +52,7 @@ export class NetworkPolicyChanges {
         ...details,
         reads,
       };
-      return { ...fact(shownName, 'changed', reasonOfChange(change), atMs), facts: { change } };
+      return reportOf.change(shownName, change, reasonOfChange(change), atMs);
     });
   }
 }

@@ -22,7 +22,9 @@ import { servicesOfFailingEntrances } from '../../records/entrances/agreed.js';
 import { applicationMapOf } from '../../records/kubernetes/pod-edges.js';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
 import { ClusterWatcher } from '../common/cluster-watcher.js';
-import { clusterViewOf, workloadsKind } from '../../records/kubernetes/workloads-record.js';
+import { clusterViewOf } from '../../records/kubernetes/reported-clusters.js';
+import type { WorkloadAccess } from '../../records/kubernetes/workload-types.js';
+import { readAccess, readCronJobFailures, workloadsKind } from '../../records/kubernetes/workloads-record.js';
 import { selectionReports } from '../../records/kubernetes/watched-workloads.js';
 import { noteBlindSpot, noteRead } from '@starling/telemetry/records/blind-spots';
 import { maxReportedCronJobs } from './cron-jobs.js';
@@ -123,7 +125,7 @@ export const workloadsFeature: Feature<typeof settings, OwnNeeds> = {
         const forbidden = found.length === 0 ? [] : (reporter?.forbiddenNamespaces ?? []);
         const selection = [workloadNamespaces, ...forbidden.map((namespace) => `!${namespace}`)].join();
         const reports = found.length === 0 ? found : [...selectionReports(selection), ...found];
-        noteRights(context, found, forbidden);
+        noteRights(context, readAccess(found), forbidden);
         const { lacksPods = false, lacksLabels = false } = found.length > 1 ? (reporter?.gaps ?? {}) : {};
         noteBlindSpot(context, 'the pods of operators', lacksPods ? 'the pods cannot be listed' : null);
         noteBlindSpot(context, 'the labels of some workloads', lacksLabels ? 'too many have a fault' : null, 'limit');
@@ -134,7 +136,7 @@ export const workloadsFeature: Feature<typeof settings, OwnNeeds> = {
           lacksPolicies ? 'no right to list them' : null,
           'no-right',
         );
-        const hasRoomForJobs = reports.filter(({ state }) => state === 'run-failed').length < maxReportedCronJobs;
+        const hasRoomForJobs = readCronJobFailures(found).length < maxReportedCronJobs;
         noteBlindSpot(
           context,
           'further failing CronJobs',
@@ -168,11 +170,11 @@ export const workloadsFeature: Feature<typeof settings, OwnNeeds> = {
 /** A node without reports is no watcher, or has no answer of the API server, and so knows nothing about the rights. */
 function noteRights(
   context: Parameters<typeof noteRead>[0],
-  reports: readonly { readonly state: string }[],
+  access: WorkloadAccess,
   forbiddenNamespaces: readonly string[],
 ): void {
-  const isWatched = reports.some(({ state }) => state === 'watched');
-  if (isWatched || reports.some(({ state }) => state === 'forbidden'))
+  const isWatched = access === 'listed';
+  if (access !== 'no-answer')
     noteRead(context, 'Kubernetes workloads', isWatched ? null : 'no right to list them', 'no-right');
   else noteBlindSpot(context, 'Kubernetes workloads', null);
   const error = forbiddenNamespaces.length === 0 ? null : `no role in ${forbiddenNamespaces.join(', ')}`;

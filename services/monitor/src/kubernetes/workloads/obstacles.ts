@@ -1,7 +1,6 @@
 /** What is known of each reason why pods do not run, and the rules that decide where such a fault lies. */
-import { factsOfReport } from '../../records/earlier-texts.js';
 import type { ClusterWorkload } from '../../platform/kubernetes/cluster.js';
-import type { WorkloadReport } from '../../records/kubernetes/workloads-record.js';
+import type { WorkloadProblem } from '../../records/kubernetes/workload-types.js';
 import type { Obstacle } from '../../platform/kubernetes/pods.js';
 
 export type Reason = Obstacle | 'out-of-memory';
@@ -78,19 +77,13 @@ export function mainHindrance(hindrances: readonly Hindrance[]): Hindrance | und
   return [...hindrances].sort((a, b) => rankOf(a) - rankOf(b) || (podOf(a) < podOf(b) ? -1 : 1))[0];
 }
 
-export function obstacleOf(report: WorkloadReport): Reason | undefined {
-  return factsOfReport(report).obstacle;
-}
-
 /** Returns true if the reason of a dead workload, such as a wrong image, rules out what the workload needs as the cause. */
-export function hasOwnFault(report: WorkloadReport): boolean {
-  const obstacle = obstacleOf(report);
+export function hasOwnFault({ obstacle }: WorkloadProblem): boolean {
   return obstacle !== undefined && reasons[obstacle].isVague !== true;
 }
 
 /** Returns true if the pods of a workload have started, and have failed only afterwards. */
-export function hasFailedAfterStart(report: WorkloadReport): boolean {
-  const obstacle = obstacleOf(report);
+export function hasFailedAfterStart({ obstacle }: WorkloadProblem): boolean {
   return obstacle === 'out-of-memory' || (obstacle !== undefined && reasons[obstacle].isVague === true);
 }
 

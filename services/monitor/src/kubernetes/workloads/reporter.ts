@@ -14,7 +14,15 @@ import type { PodState, WorkloadPod } from '../../platform/kubernetes/pods.js';
 import { imageNameOf, maxReasonBytes, obstacleTexts } from '../../records/kubernetes/report-texts.js';
 import { keyOf } from '../../records/kubernetes/reports.js';
 import type { Reporter, WatchRound } from '../common/cluster-watcher.js';
-import { fact, type WorkloadReport, type WorkloadState } from '../../records/kubernetes/workloads-record.js';
+import type { BlockedMachine, ClusterState, WorkloadProblem } from '../../records/kubernetes/workload-types.js';
+import {
+  hasUrgentNews,
+  readClusterState,
+  readCronJobFailures,
+  reportOf,
+  type WorkloadReport,
+  type WorkloadState,
+} from '../../records/kubernetes/workloads-record.js';
 import { SustainedSet } from '../../platform/sustained.js';
 import { ChangeLog } from './changes.js';
 import { CronJobReporter, findBlockedPods, findRejectedJobs } from './cron-jobs.js';
@@ -61,7 +69,8 @@ export const workloadLimits = {
   pods: { maxRequests: 3, refreshMs: 30_000 },
 } as const;
 
-const problemStates: readonly WorkloadState[] = ['died', 'down', 'stuck'];
+/** The most important type comes first. */
+const problemTypes: readonly WorkloadProblem['type'][] = ['outage', 'failed-start', 'stuck-rollout'];
 /** The facts that the text of a finding uses. Every reported problem comes with these facts while the record has room. */
 const briefDetails = ['container', 'initContainer', 'exitCode'];
 
@@ -101,13 +110,14 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
 
   async report({
     members,
-    agreed,
+    agreed: agreedReports,
     previous,
   }: WatchRound<WorkloadState>): ReturnType<Reporter<WorkloadState>['report']> {
     const snapshot = this.#watch.snapshot();
     if (snapshot === null) return null;
-    if (snapshot === 'forbidden') return { reports: [fact('', 'forbidden')], isUrgent: false };
+    if (snapshot === 'forbidden') return { reports: [reportOf.access('no-right')], isUrgent: false };
     this.forbiddenNamespaces = snapshot.forbiddenNamespaces ?? [];
+    const agreed = readClusterState(agreedReports);
     const { clock, graceMs } = this.#options;
     const nowMs = Math.round(clock.now().wallMs);
     const owned = this.#owners.update(snapshot, clock.now().monotonicMs);
@@ -118,13 +128,18 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
     const histories = this.#follow(owned.workloads.filter(isFollowed), snapshot, agreed, nowMs);
     const { hindrances, finishing } = this.#readWarnings(snapshot, owned, histories, nowMs);
     const hindrancesOf = groupBy(hindrances, ({ workload }) => workload);
-    const problems: WorkloadReport[] = [];
+    const problems: WorkloadProblem[] = [];
     for (const [name, history] of histories) {
-      const report = history.evaluate(mainHindrance(hindrancesOf.get(name) ?? []), finishing.has(name), nowMs, graceMs);
-      if (report !== null) problems.push(report);
+      const problem = history.evaluate(
+        mainHindrance(hindrancesOf.get(name) ?? []),
+        finishing.has(name),
+        nowMs,
+        graceMs,
+      );
+      if (problem !== null) problems.push(problem);
     }
     const machineCount = members.filter(({ state }) => state === 'alive').length;
-    const blocked = this.#reportPlaces(hindrances, histories, machineCount, agreed, nowMs);
+    const blocked = this.#reportPlaces(hindrances, histories, machineCount, agreed.blockedMachines, nowMs);
     const listed = selectProblems(problems);
     const isBlocked = (machine: string): boolean => blocked.some(({ name }) => name === machine);
     const placed = listed.flatMap(({ name }) =>
@@ -151,6 +166,8 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
     const revisions = this.#revisions.report(this.#options.namedChanges?.() ?? [], nowMs);
     const cronJobs = snapshot.cronJobs?.filter(({ name }) => this.#isSelected(name)) ?? [];
     const blockedPods = findBlockedPods(snapshot.pods ?? [], nowMs);
+    const earlierFailures = readCronJobFailures([...agreedReports, ...previous]);
+    const failures = this.#cronJobs.report(cronJobs, earlierFailures, nowMs, blockedPods, findRejectedJobs(snapshot));
     const keys = this.#options.labelKeys?.() ?? [];
     const labels = labelReports({
       keys,
@@ -171,17 +188,14 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
       lacksPolicies: snapshot.networkPolicies === 'forbidden',
     };
     const all = [
-      fact('', 'watched'),
-      ...(this.#options.notifiesAboutApplications ? [fact('', 'notifies')] : []),
-      ...blocked,
-      ...listed,
+      reportOf.access('listed'),
+      ...(this.#options.notifiesAboutApplications ? [reportOf.applicationNotifications()] : []),
+      ...blocked.map(reportOf.blockedMachine),
+      ...listed.map(reportOf.problem),
       ...labels.reports,
       ...placed,
-      ...[...finishing]
-        .sort()
-        .slice(0, workloadLimits.finishing)
-        .map((name) => fact(name, 'finishes')),
-      ...this.#cronJobs.report(cronJobs, [...agreed, ...previous], nowMs, blockedPods, findRejectedJobs(snapshot)),
+      ...[...finishing].sort().slice(0, workloadLimits.finishing).map(reportOf.finishingWorkload),
+      ...failures.map(reportOf.cronJobFailure),
       ...services.urgent,
       ...changes.urgent,
       ...listed.slice(0, workloadLimits.detailed).flatMap(({ name }) => detailsOf(histories.get(name))),
@@ -193,14 +207,9 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
       ...revisions.routine,
       ...changes.furtherDetails,
     ];
-    // A workload or a Service that has just died may be the cause of a failing check, whose message waits only briefly.
-    // That message also needs the labels, to find its receivers.
-    const hasJustDied = ({ name, state }: WorkloadReport): boolean =>
-      (state === 'died' || state === 'unserved' || state === 'labelled') &&
-      !previous.some((earlier) => earlier.name === name && earlier.state === state);
     return {
       reports: [...new Map(all.map((report) => [keyOf(report), report])).values()],
-      isUrgent: all.some(hasJustDied),
+      isUrgent: hasUrgentNews(all, previous),
     };
   }
 
@@ -213,14 +222,12 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
   #follow(
     workloads: readonly ClusterWorkload[],
     { declared: objects = [], networkPolicies }: WorkloadSnapshot,
-    agreed: readonly WorkloadReport[],
+    agreed: ClusterState,
     nowMs: number,
   ): ReadonlyMap<string, WorkloadHistory> {
     const before = this.#histories;
     const histories = new Map<string, WorkloadHistory>();
-    const inherited = new Map(
-      agreed.flatMap((report) => (problemStates.includes(report.state) ? [[report.name, report]] : [])),
-    );
+    const inherited = new Map(agreed.problems.map((problem) => [problem.name, problem]));
     const changes: WorkloadReport[] = [];
     // A rollout can do harm before this round sees it, and would then not count as preceding that harm.
     const rolloutAtMs = Math.max(this.#followedAtMs, nowMs - workloadLimits.roundMs);
@@ -232,10 +239,13 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
       const history = before?.get(name) ?? new WorkloadHistory(workload, before !== null, inherited.get(name), nowMs);
       const earlier = history.workload;
       if (earlier.revision !== '' && revision !== earlier.revision)
-        changes.push(fact(name, 'rollout', '', rolloutAtMs));
-      if (earlier.desired > 0 && desired === 0 && kind !== 'DaemonSet') changes.push(fact(name, 'stopped', '', nowMs));
+        changes.push(reportOf.event({ type: 'rollout', name, atMs: rolloutAtMs }));
+      if (earlier.desired > 0 && desired === 0 && kind !== 'DaemonSet')
+        changes.push(reportOf.event({ type: 'stopped', name, atMs: nowMs }));
       else if (earlier.desired !== desired && kind !== 'DaemonSet')
-        changes.push(fact(name, 'scaled', `from ${earlier.desired} to ${desired}`, nowMs));
+        changes.push(
+          reportOf.event({ type: 'scaled', name, atMs: nowMs, detail: `from ${earlier.desired} to ${desired}` }),
+        );
       changes.push(...this.#declared.ofWorkload(earlier, workload, rolloutAtMs, nowMs));
       history.workload = workload;
       if (history.isComplete) history.completeAtMs = nowMs;
@@ -243,7 +253,7 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
     }
     for (const [name, { workload }] of before ?? [])
       if (!histories.has(name) && workload.ready > 0 && this.#isSelected(name))
-        changes.push(fact(name, 'stopped', '', nowMs));
+        changes.push(reportOf.event({ type: 'stopped', name, atMs: nowMs }));
     changes.push(
       ...this.#declared.ofObjects(objects, workloads, rolloutAtMs).filter(({ name }) => this.#isSelected(name)),
       ...this.#policies.report(networkPolicies, workloads, rolloutAtMs).filter(({ name }) => this.#isSelected(name)),
@@ -323,11 +333,11 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
     hindrances: readonly Hindrance[],
     histories: ReadonlyMap<string, WorkloadHistory>,
     machineCount: number,
-    agreed: readonly WorkloadReport[],
+    agreed: readonly BlockedMachine[],
     nowMs: number,
-  ): WorkloadReport[] {
+  ): BlockedMachine[] {
     // Kubernetes throttles repeated events after some minutes, so a place that is already reported needs no fresh event.
-    const isReported = agreed.some(({ state, isOverdue }) => state === 'blocked' && isOverdue);
+    const isReported = agreed.some(({ isOverdue }) => isOverdue);
     const lasting = hindrances.filter(({ atMs = nowMs }) => isReported || nowMs - atMs < workloadLimits.repeatMs);
     // A workload that has never run may itself be why its image, its volume or its sandbox fails.
     const telling = lasting.filter(
@@ -340,16 +350,14 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
       { forMs: this.#options.graceMs * certainShare },
     );
     return places.map(({ machine, reason }) => {
-      const inherited = agreed.find(
-        ({ name, state, isOverdue }) => state === 'blocked' && name === machine && isOverdue,
-      );
+      const inherited = agreed.find(({ name, isOverdue }) => name === machine && isOverdue);
       return {
+        type: 'blocked-machine',
         name: machine,
-        state: 'blocked',
         isOverdue: inherited !== undefined || firing.includes(machine),
         sinceMs: Math.min(inherited?.sinceMs ?? nowMs, this.#blocked.sinceMs(machine) ?? nowMs),
         reason: obstacleTexts[reason],
-        facts: { obstacle: reason },
+        obstacle: reason,
       };
     });
   }
@@ -392,10 +400,11 @@ function detailsOf(history: WorkloadHistory | undefined, keys?: readonly string[
   const { workload = '', details = {} } = history?.hindrance ?? {};
   return Object.entries(details).flatMap(([key, value]) => {
     if (value === undefined || keys?.includes(key) === false) return [];
+    if (key !== 'image') return reportOf.podDetail(workload, key, value);
     // A cut reference can name the image of a stranger, so a long reference loses its repository instead.
-    const forms = [value, ...(key === 'image' ? [imageNameOf(String(value))] : [])].map((form) => `${key}=${form}`);
-    const reason = key === 'image' ? forms.find((form) => Buffer.byteLength(form) <= maxReasonBytes) : forms[0];
-    return reason === undefined ? [] : fact(workload, 'detail', reason);
+    const forms = [String(value), imageNameOf(String(value))];
+    const image = forms.find((form) => Buffer.byteLength(`${key}=${form}`) <= maxReasonBytes);
+    return image === undefined ? [] : reportOf.podDetail(workload, key, image);
   });
 }
 
@@ -405,14 +414,15 @@ function workloadOf(object: string, kind: string, histories: ReadonlyMap<string,
 }
 
 /** Returns the most important problems. All watchers must choose alike, so the order does not depend on times. */
-function selectProblems(problems: readonly WorkloadReport[]): WorkloadReport[] {
-  const rankOf = ({ state, isOverdue }: WorkloadReport): number =>
-    2 * problemStates.indexOf(state) + Number(!isOverdue);
+function selectProblems(problems: readonly WorkloadProblem[]): WorkloadProblem[] {
+  const rankOf = ({ type, isOverdue }: WorkloadProblem): number => 2 * problemTypes.indexOf(type) + Number(!isOverdue);
   const sorted = problems
-    .filter(({ state, isOverdue }) => isOverdue || state === 'died')
+    .filter(({ type, isOverdue }) => isOverdue || type === 'outage')
     .sort((a, b) => rankOf(a) - rankOf(b) || (a.name < b.name ? -1 : 1));
   const omitted = sorted.slice(workloadLimits.problems).filter(({ isOverdue }) => isOverdue);
   const reason = `${omitted.length} more have no ready pod or a stuck rollout`;
-  const rest = omitted.slice(0, 1).map((first) => ({ ...first, name: 'further workloads', reason, facts: {} }));
+  const rest = omitted
+    .slice(0, 1)
+    .map(({ type, isOverdue, sinceMs }) => ({ type, name: 'further workloads', isOverdue, sinceMs, reason }));
   return [...sorted.slice(0, workloadLimits.problems), ...rest];
 }

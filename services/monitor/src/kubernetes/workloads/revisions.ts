@@ -11,8 +11,7 @@ import {
   noDetails,
   withinRecordLimits,
 } from '../../records/kubernetes/declared-change.js';
-import { formerRevisionsOf } from '../../records/kubernetes/former-revisions.js';
-import { fact, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
+import { readRevisions, reportOf, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
 import { differencesOf, originOf, undoOfRollout } from './declared-changes.js';
 
 export const revisionLimits = {
@@ -99,7 +98,7 @@ export class RevisionLog {
       if (known === undefined) continue;
       // Until this watcher sees a change of the template itself, the other watchers know better.
       if (known.changedAtMs === 0) known.runs = [];
-      for (const { id, sinceMs, untilMs, difference } of formerRevisionsOf(own)) {
+      for (const { id, sinceMs, untilMs, difference } of readRevisions(own)) {
         if (untilMs >= known.followedSinceMs || known.runs.some((run) => run.id === id)) continue;
         const [template = '', firstNumber] = id.split(' ');
         const agreedNumber = Number(difference.undo === 'rollout' ? difference.argument : firstNumber) || 0;
@@ -168,10 +167,9 @@ function numberOf({ revisionHistory }: ClusterWorkload): number {
 function reportsOf(known: Followed): WorkloadReport[] {
   const { name, declaration } = known.workload;
   if (declaration === undefined) return [];
-  return known.runs.flatMap((run) => [
-    fact(name, 'ran', run.id, run.sinceMs),
-    { ...fact(name, 'replaced', run.id, run.untilMs), facts: { change: differenceOf(run, declaration, known) } },
-  ]);
+  return known.runs.flatMap((run) =>
+    reportOf.revision(name, { ...run, difference: differenceOf(run, declaration, known) }),
+  );
 }
 
 function differenceOf(run: Run, present: Declaration, known: Followed): ChangeFacts {

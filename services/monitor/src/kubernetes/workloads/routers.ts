@@ -8,13 +8,12 @@ import { controllerServices } from '../../records/entrances/agreed.js';
 import { wakesBackend } from '../../records/entrances/declaration.js';
 import { controllerNames } from '../../records/entrances/unwatched.js';
 import { type ApplicationMap, applicationMapOf } from '../../records/kubernetes/pod-edges.js';
-import { reportsAbout } from '../../records/kubernetes/workloads-record.js';
+import { reportedService } from '../../records/kubernetes/reported-clusters.js';
 import { derived } from '@starling/telemetry/records/derived';
 
 const controllersOf = derived((view: FinderView): ReadonlySet<string> => {
   const names = [...controllerServices(view), ...controllerNames(view)];
-  const leads = names.flatMap((name) => reportsAbout(view, name).filter(({ state }) => state === 'leads'));
-  return new Set([...names, ...leads.map(({ reason }) => reason)]);
+  return new Set([...names, ...names.flatMap((name) => reportedService(view, name).workloads)]);
 });
 
 /** Returns true for the workload of an ingress controller. */

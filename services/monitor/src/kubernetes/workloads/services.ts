@@ -3,9 +3,9 @@ import type { ClusterService, WorkloadWatch } from '../../platform/kubernetes/cl
 import { type ApplicationMap, maxListedPorts } from '../../records/kubernetes/pod-edges.js';
 import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
 import { readTarget } from '../../platform/kubernetes/service-sets.js';
-import type { ReportFacts } from '../../records/kubernetes/report-facts.js';
 import { scaledToZero } from '../../records/kubernetes/report-texts.js';
-import { fact, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
+import type { AwaitedService, ClusterState, ServiceFault } from '../../records/kubernetes/workload-types.js';
+import { reportOf, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
 import { SustainedSet } from '../../platform/sustained.js';
 import type { WorkloadHistory } from './history.js';
 import { isFailing } from '../../records/used-ports.js';
@@ -24,8 +24,8 @@ export interface ServiceRound {
   readonly map: ApplicationMap;
   /** The Service that each check probes, by the name of the check. */
   readonly checked: ReadonlyMap<string, string>;
-  /** The reports on which the watchers agree. */
-  readonly agreed?: readonly WorkloadReport[];
+  /** The state on which the watchers agree. */
+  readonly agreed: ClusterState;
   readonly nowMs: number;
 }
 
@@ -49,7 +49,7 @@ export class ServiceReporter {
   /** The watch returns the same object until a Service changes, so the names of its pods are parsed only once. */
   readonly #owners = new WeakMap<ClusterService, readonly string[]>();
 
-  #awaited: readonly WorkloadReport[] = [];
+  #awaited: readonly AwaitedService[] = [];
 
   constructor(watch: Pick<WorkloadWatch, 'service'>) {
     this.#watch = { service: (target) => readTarget(watch, target) };
@@ -68,13 +68,13 @@ export class ServiceReporter {
   report(round: ServiceRound): ServiceReports {
     const { histories, map, checked } = round;
     const checkedServices = new Set(checked.values());
-    const earlier = [...(round.agreed ?? []).filter(({ state }) => state === 'awaited'), ...this.#awaited];
+    const earlier = [...round.agreed.awaitedServices, ...this.#awaited];
     const services = [
-      ...new Set([...checkedServices, ...map.byService.keys(), ...earlier.map(({ name }) => name)]),
+      ...new Set([...checkedServices, ...map.byService.keys(), ...earlier.map(({ service }) => service)]),
     ].sort();
     this.#backers = new Map(services.map((service) => [service, this.#backersOf(service, histories)]));
     this.#awaited = this.#awaitedServices(services, earlier, round);
-    const awaited = new Set(this.#awaited.map(({ name }) => name));
+    const awaited = new Set(this.#awaited.map(({ service }) => service));
     const used = services.filter(
       (service) =>
         checkedServices.has(service) ||
@@ -85,24 +85,26 @@ export class ServiceReporter {
     const hasFailingCaller = (service: string): boolean => map.byService.get(service)?.some(isFailing) === true;
     this.#dateFaults([...faults.keys()], round);
     // A large cluster always has some broken Services, which must not displace a Service whose callers fail.
-    const rankOf = ({ name }: WorkloadReport): number => Number(!hasFailingCaller(name) && !checkedServices.has(name));
+    const rankOf = ({ name }: ServiceFault): number => Number(!hasFailingCaller(name) && !checkedServices.has(name));
     const urgent = [...faults.values()]
       .map((fault) => ({ ...fault, sinceMs: this.#faultStartsMs.get(fault.name) ?? 0 }))
-      .sort((a, b) => rankOf(a) - rankOf(b));
-    urgent.push(...this.#awaited);
+      .sort((a, b) => rankOf(a) - rankOf(b))
+      .map(reportOf.serviceFault);
+    urgent.push(...this.#awaited.map(reportOf.awaitedService));
     for (const [check, service] of checked) {
-      if (faults.get(service)?.state === 'unserved' && check !== dnsCheck) urgent.push(fact(service, 'checked', check));
+      if (faults.get(service)?.type === 'no-server' && check !== dnsCheck)
+        urgent.push(reportOf.checkTarget({ check, type: 'service', name: service }));
       for (const workload of this.#backers.get(service) ?? []) {
         const pods = this.#watch.service(service)?.pods.filter(({ pod }) => ownerOf(pod, histories) === workload) ?? [];
         const placed = pods.filter(({ machine }) => machine !== '');
-        urgent.push(fact(workload, 'serves', check), ...placements(workload, placed));
+        urgent.push(reportOf.checkTarget({ check, type: 'workload', name: workload }), ...placements(workload, placed));
       }
     }
     const routine: WorkloadReport[] = [];
     for (const [service, workloads] of this.#backers) {
       // Every node assumes that a Service leads to the workload of the same name.
       if ((!map.byService.has(service) && !awaited.has(service)) || workloads.join() === service) continue;
-      const facts = workloads.slice(0, 4).map((workload) => fact(service, 'leads', workload));
+      const facts = workloads.slice(0, 4).map((workload) => reportOf.serviceWorkload(service, workload));
       (faults.has(service) || hasFailingCaller(service) ? urgent : routine).push(...facts);
     }
     const troubled = services
@@ -125,9 +127,9 @@ export class ServiceReporter {
    */
   #awaitedServices(
     services: readonly string[],
-    earlier: readonly WorkloadReport[],
+    earlier: readonly AwaitedService[],
     round: ServiceRound,
-  ): WorkloadReport[] {
+  ): AwaitedService[] {
     const { histories, map, nowMs } = round;
     const desiredOf = (workload: string): number | undefined => histories.get(workload)?.workload.desired;
     return services.flatMap((service) => {
@@ -135,22 +137,21 @@ export class ServiceReporter {
       const isStopped = backers.length > 0 && backers.every((workload) => desiredOf(workload) === 0);
       if (!isStopped || this.#watch.service(service)?.isHeadless !== true) return [];
       const calls = (map.byService.get(service) ?? []).filter(({ state }) => state !== 'idle');
-      const reports = [
-        ...calls.map(({ caller }) => fact(service, 'awaited', caller, nowMs)),
-        ...earlier.filter(({ name }) => name === service),
+      const all = [
+        ...calls.map(({ caller }) => ({ service, caller, sinceMs: nowMs })),
+        ...earlier.filter((awaited) => awaited.service === service),
       ];
-      return [...new Map(reports.map((report) => [report.reason, report])).values()]
-        .filter(({ reason: caller, sinceMs }) => (desiredOf(caller) ?? 0) > 0 && nowMs - sinceMs < awaitedLimits.keptMs)
-        .sort((a, b) => (a.reason < b.reason ? -1 : 1))
+      return [...new Map(all.map((awaited) => [awaited.caller, awaited])).values()]
+        .filter(({ caller, sinceMs }) => (desiredOf(caller) ?? 0) > 0 && nowMs - sinceMs < awaitedLimits.keptMs)
+        .sort((a, b) => (a.caller < b.caller ? -1 : 1))
         .slice(0, awaitedLimits.callers);
     });
   }
 
   /** A watcher that has just started keeps the start that the other watchers have seen. */
-  #dateFaults(services: readonly string[], { agreed = [], nowMs }: ServiceRound): void {
-    const inherited = agreed.filter(({ state }) => state === 'unserved' || state === 'unready');
+  #dateFaults(services: readonly string[], { agreed, nowMs }: ServiceRound): void {
     const knownMs = new Map([
-      ...inherited.map(({ name, sinceMs }) => [name, sinceMs] as const),
+      ...agreed.serviceFaults.map(({ name, sinceMs }) => [name, sinceMs] as const),
       ...this.#faultStartsMs,
     ]);
     this.#faultStartsMs = new Map(services.map((service) => [service, knownMs.get(service) ?? nowMs]));
@@ -169,19 +170,23 @@ export class ServiceReporter {
     return known.length === 0 && histories.has(service) ? [service] : known;
   }
 
-  #faultsOf(services: readonly string[], { histories, map, nowMs }: ServiceRound): Map<string, WorkloadReport> {
-    const faults = new Map<string, WorkloadReport>();
+  #faultsOf(services: readonly string[], { histories, map, nowMs }: ServiceRound): Map<string, ServiceFault> {
+    const faults = new Map<string, ServiceFault>();
     const unselected: string[] = [];
     for (const service of services) {
       const backers = this.#backers.get(service) ?? [];
       const known = backers.flatMap((workload) => histories.get(workload) ?? []);
       const wanted = known.filter(({ workload }) => workload.desired > 0);
       const read = this.#watch.service(service);
-      const unserved = (reason: string, facts?: ReportFacts): unknown =>
-        faults.set(service, unservedReport(service, reason, facts));
+      const unserved = (reason: string, isScaledToZero = false): unknown =>
+        faults.set(service, { ...lackOfServer(service, reason), isScaledToZero });
       if (wanted.length > 0 && wanted.every(({ workload }) => workload.ready === 0))
-        faults.set(service, { ...fact(service, 'unready'), isOverdue: wanted.some(({ isOverdue }) => isOverdue) });
-      else if (known.length > 0 && wanted.length === 0) unserved(scaledToZero, { isScaledToZero: true });
+        faults.set(service, {
+          ...lackOfServer(service, ''),
+          type: 'no-ready-pod',
+          isOverdue: wanted.some(({ isOverdue }) => isOverdue),
+        });
+      else if (known.length > 0 && wanted.length === 0) unserved(scaledToZero, true);
       // A public name in a check looks like a Service that does not exist.
       else if (read === undefined || (backers.length === 0 && !map.byService.has(service))) continue;
       else if (!read.exists) unserved('the Service does not exist');
@@ -192,13 +197,14 @@ export class ServiceReporter {
       }
     }
     for (const service of this.#unselected.update(unselected, nowMs, { forMs: unselectedMs }))
-      faults.set(service, unservedReport(service, 'the Service selects no pod'));
+      faults.set(service, lackOfServer(service, 'the Service selects no pod'));
     return faults;
   }
 }
 
-function unservedReport(service: string, reason: string, facts: ReportFacts = {}): WorkloadReport {
-  return { ...fact(service, 'unserved', reason), facts };
+/** The start of the fault is set later, from `#faultStartsMs`. */
+function lackOfServer(name: string, reason: string): ServiceFault {
+  return { type: 'no-server', name, isOverdue: false, sinceMs: 0, reason, isScaledToZero: false };
 }
 
 /** Many Services have a port that nobody uses, so one closed port of several counts only while a caller is refused. */
@@ -221,5 +227,5 @@ function ownerOf(pod: string, histories: ServiceRound['histories']): string {
 
 export function placements(workload: string, pods: readonly { readonly machine: string }[]): WorkloadReport[] {
   const machines = [...new Set(pods.map(({ machine }) => machine))].sort();
-  return machines.length > machinesPerWorkload ? [] : machines.map((machine) => fact(workload, 'placed', machine));
+  return machines.length > machinesPerWorkload ? [] : machines.map((machine) => reportOf.placement(workload, machine));
 }

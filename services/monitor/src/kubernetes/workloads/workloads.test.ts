@@ -11,7 +11,9 @@ import type {
 import { agreeOnReports } from '../../records/kubernetes/agreement.js';
 import { applicationMapOf, podEdgesKind } from '../../records/kubernetes/pod-edges.js';
 import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
-import { clusterViewOf, fact, type WorkloadReport, workloadsKind } from '../../records/kubernetes/workloads-record.js';
+import { clusterViewOf } from '../../records/kubernetes/reported-clusters.js';
+import type { CronJobFailure } from '../../records/kubernetes/workload-types.js';
+import { fact, readClusterState, workloadsKind } from '../../records/kubernetes/workloads-record.js';
 import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { CronJobReporter, findBlockedPods, findRejectedJobs } from './cron-jobs.js';
 import { workloadFindings } from './findings.js';
@@ -232,7 +234,7 @@ function isCronJobReported(runs: string, runSeconds: number): boolean {
     const start = 60 * (index + 1);
     return { run, start, end: run === '.' ? Infinity : start + runSeconds };
   });
-  let reports: WorkloadReport[] = [];
+  let reports: CronJobFailure[] = [];
   let succeededAtMs: number | null = null;
   for (let now = 60; now < 60 * (runs.length + 1); now += 10) {
     if (jobs.some(({ run, end }) => run === '+' && end === now)) succeededAtMs = 1_000 * now;
@@ -292,7 +294,6 @@ it('one of three watchers cannot move the start of a problem', () => {
 });
 
 it('a wrong image stays the fault of its workload while the API server is away', () => {
-  expect(hasOwnFault(fact('shop/web', 'died', '0 of 2 pods are ready: the image cannot be pulled (last known)'))).toBe(
-    true,
-  );
+  const report = fact('shop/web', 'died', '0 of 2 pods are ready: the image cannot be pulled (last known)');
+  expect(readClusterState([report]).problems.map(hasOwnFault)).toEqual([true]);
 });

@@ -5,7 +5,7 @@ import { type Change as ListedChange, packagesOf, printable } from '@starling/co
 import type { NodeId } from '@starling/gossip/format';
 import { isCreation } from '../../records/kubernetes/report-texts.js';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import type { FormerRevision } from '../../records/kubernetes/former-revisions.js';
+import type { FormerRevision } from '../../records/kubernetes/workload-types.js';
 import type { DeclaredChange } from '../../records/kubernetes/declared-change.js';
 import { ownersOf } from './owners.js';
 import type { JournalEntry, ChangeType } from './record.js';

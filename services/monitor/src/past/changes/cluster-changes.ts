@@ -4,11 +4,10 @@
  */
 import { groupBy } from '@starling/contract';
 import type { FinderView } from '../../core/findings/finder.js';
-import { changeOfReport } from '../../records/earlier-texts.js';
 import { clusterNames } from '../../records/kubernetes/cluster-names.js';
-import { formerRevisionsOf } from '../../records/kubernetes/former-revisions.js';
+import { reportedClusters } from '../../records/kubernetes/reported-clusters.js';
 import { reportedMachines } from '../../records/kubernetes/reported-machines.js';
-import { reportedClusters, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
+import { readHistory, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
 import type { PlacedChange } from './change-types.js';
 
 /** A rollout whose end is not reported counts as running for this long. */
@@ -26,7 +25,7 @@ const sameRoundMs = 5_000;
 
 /** Returns the changes of workloads, Services and Ingresses, which belong to no machine, and the cordons of machines. */
 export function clusterChanges(view: FinderView): PlacedChange[] {
-  const clusters = reportedClusters(view).filter(({ reports }) => reports.some(({ state }) => state === 'watched'));
+  const clusters = reportedClusters(view).filter(({ access }) => access === 'listed');
   // Several watchers have agreed on each change, so the node that applies their quorum stands as the signer.
   const signer = view.asOf.node;
   const ofObjects = clusters.flatMap(({ scope, reports }) =>
@@ -44,42 +43,36 @@ export function clusterChanges(view: FinderView): PlacedChange[] {
 
 /** @param reports the reports about the objects of one name */
 export function changesOfObject(reports: readonly WorkloadReport[], signer: string): PlacedChange[] {
-  const settledAtMs = reports.find(({ state }) => state === 'settled')?.sinceMs ?? 0;
-  const latestRolloutMs = reports.find(({ state }) => state === 'rollout')?.sinceMs ?? 0;
+  const { name, events, changes, settledAtMs = 0, revisions } = readHistory(reports);
+  const common = { subject: name, others: 0, node: null, signer };
+  const latestRolloutMs = events.find(({ type }) => type === 'rollout')?.atMs ?? 0;
   const endOfRollout = (atMs: number): number => {
     if (latestRolloutMs - atMs > sameChangeMs) return Math.min(latestRolloutMs, atMs + usualRolloutMs);
     return Math.min(atMs + maxRolloutMs, settledAtMs >= atMs ? settledAtMs : Infinity);
   };
-  const declared = reports.flatMap((report): PlacedChange | [] => {
-    const { state, name, sinceMs: atMs } = report;
-    const change = state === 'changed' ? changeOfReport(report) : null;
-    if (change === null) return [];
+  const declared = changes.map(({ atMs, change }): PlacedChange => {
     const { type, kind, text } = change;
     const isRollout = type === 'rollout' || type === 'restarted';
     const endMs = isRollout
       ? endOfRollout(atMs)
       : atMs + (kind === 'ConfigMap' || kind === 'NetworkPolicy' ? configMapMs : applyMs);
-    const common = { type, atMs, endMs, subject: name, detail: text, others: 0, node: null, signer };
-    return { ...common, declared: change };
+    return { type, atMs, endMs, detail: text, ...common, declared: change };
   });
-  const plain = reports.flatMap(({ state, name, sinceMs: atMs, reason }): PlacedChange | [] => {
-    if (state !== 'rollout' && state !== 'stopped' && state !== 'scaled') return [];
-    const detailedTypes = { rollout: ['rollout', 'restarted'], stopped: ['stopped'], scaled: [] }[state];
+  const plain = events.flatMap(({ type, atMs, detail = '' }): PlacedChange | [] => {
+    const detailedTypes: string[] = { rollout: ['rollout', 'restarted'], stopped: ['stopped'], scaled: [] }[type];
     const isDetailed = declared.some(
-      (other) => detailedTypes.some((type) => type === other.type) && Math.abs(other.atMs - atMs) <= sameChangeMs,
+      (other) => detailedTypes.includes(other.type) && Math.abs(other.atMs - atMs) <= sameChangeMs,
     );
-    const endMs = state === 'rollout' ? endOfRollout(atMs) : atMs;
-    return isDetailed ? [] : { type: state, atMs, endMs, subject: name, detail: reason, others: 0, node: null, signer };
+    const endMs = type === 'rollout' ? endOfRollout(atMs) : atMs;
+    return isDetailed ? [] : { type, atMs, endMs, detail, ...common };
   });
-  const revisions = formerRevisionsOf(reports);
   const listed = [...declared, ...plain];
   // Later rollouts replace the reports of an earlier rollout. The end of its revision then stands for that rollout.
   const displaced = revisions.flatMap(({ untilMs: atMs }): PlacedChange | [] => {
     const isListed = listed.some(
       (other) => ['rollout', 'restarted'].includes(other.type) && Math.abs(other.atMs - atMs) <= sameRoundMs,
     );
-    const common = { atMs, endMs: endOfRollout(atMs), subject: reports[0]?.name ?? '', detail: '', others: 0 };
-    return isListed ? [] : { ...common, type: 'rollout', node: null, signer };
+    return isListed ? [] : { type: 'rollout', atMs, endMs: endOfRollout(atMs), detail: '', ...common };
   });
   return [...listed, ...displaced].map((change) =>
     change.type === 'rollout' && revisions.length > 0 ? { ...change, revisions } : change,

@@ -3,7 +3,13 @@ import { factsOf, type Finding, type Owner, printable } from '@starling/contract
 import type { FinderView } from '../finder-view.js';
 import { type AgreedEntrance, agreedEntrances } from '../entrances/agreed.js';
 import { serviceOfHost } from '../../platform/kubernetes/selection.js';
-import { clusterViewOf, type ReportedCluster, reportedClusters, reportsAbout } from './workloads-record.js';
+import {
+  clusterViewOf,
+  type ReportedCluster,
+  reportedClusters,
+  reportedService,
+  reportedState,
+} from './reported-clusters.js';
 
 /** A dead ingress controller concerns every namespace with an entrance. */
 const maxOwners = 200;
@@ -73,13 +79,11 @@ function checkedServiceOf(url: string, view: FinderView): string | null {
 
 function ownerOf({ type, name }: KubernetesObject, view: FinderView): Owner {
   const [namespace = ''] = name.split('/');
-  const reasonsOf = (object: string, wanted: string): string[] =>
-    reportsAbout(view, object).flatMap(({ state, reason }) => (state === wanted ? reason : []));
   // A Service leads to the workload of the same name, unless the watchers say otherwise.
-  const workload = type === 'service' ? (reasonsOf(name, 'leads').sort()[0] ?? name) : name;
+  const workload = type === 'service' ? ([...reportedService(view, name).workloads].sort()[0] ?? name) : name;
   // The label of a workload comes last, and so replaces the label of its namespace.
   const labels = [namespace, ...(type === 'volume' ? [] : [workload])]
-    .flatMap((object) => reasonsOf(object, 'labelled'))
+    .flatMap((object) => reportedState(view).labels.get(object) ?? [])
     .map((label) => printable(label).split('=', 2));
   return {
     namespace: printable(namespace),

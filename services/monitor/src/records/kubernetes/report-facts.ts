@@ -24,12 +24,16 @@ export const obstacles = [
 
 export type ReportedObstacle = (typeof obstacles)[number];
 
-export interface ReportFacts {
+/** Why the pods of a workload do not run. */
+export interface PodFacts {
   readonly obstacle?: ReportedObstacle;
   /** How many pods a workload without a ready pod should have. */
   readonly desiredPods?: number;
   /** Set if a workload keeps losing its last ready pod to a restart. */
   readonly isRecurring?: true;
+}
+
+export interface ReportFacts extends PodFacts {
   /** Set if a Service has no server because its workloads were scaled to zero. */
   readonly isScaledToZero?: true;
   readonly change?: ChangeFacts;

@@ -13,7 +13,7 @@ export interface Report<State extends string = string> {
   /** When the problem began, as Unix time. */
   readonly sinceMs: number;
   readonly reason: string;
-  /** What `reason` says, for code. Read it with `factsOfReport`, because a report may lack its facts. */
+  /** What `reason` says, for code. A report of an earlier release lacks its facts (earlier-texts.ts). */
   readonly facts?: ReportFacts;
 }
 

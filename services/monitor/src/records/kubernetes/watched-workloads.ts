@@ -1,13 +1,8 @@
 /** Tells whether the watchers of a cluster would still report a fault of a workload or a Service. */
 import type { FinderView } from '../finder-view.js';
 import { namespaceFilter } from '../../platform/kubernetes/selection.js';
-import {
-  fact,
-  type ReportedCluster,
-  reportedClusters,
-  type WorkloadReport,
-  workloadsKind,
-} from './workloads-record.js';
+import { type ReportedCluster, reportedClusters } from './reported-clusters.js';
+import { readNamespaceLists, reportOf, type WorkloadReport, workloadsKind } from './workloads-record.js';
 
 type View = Pick<FinderView, 'nodes' | 'record' | 'asOf' | 'isReached'>;
 
@@ -22,7 +17,7 @@ const maxListBytes = 253;
 
 /** Returns the report by which a watcher tells the other nodes which namespaces it leaves out. */
 export function selectionReports(namespaces: string): WorkloadReport[] {
-  return namespaces === '*' || namespaces.length > maxListBytes ? [] : [fact(namespaces, 'selects')];
+  return namespaces === '*' || namespaces.length > maxListBytes ? [] : [reportOf.namespaceList(namespaces)];
 }
 
 /**
@@ -35,17 +30,16 @@ export function watchOfWorkload(name: string, scope: string | undefined, view: V
   return (['watched', 'unknown'] as const).find((watch) => watches.includes(watch)) ?? 'unwatched';
 }
 
-function watchIn({ reports, scope }: ReportedCluster, name: string, view: View): WorkloadWatch {
+function watchIn({ problems, access, scope }: ReportedCluster, name: string, view: View): WorkloadWatch {
   // During a rollout, the reports lose their quorum before the new list of namespaces has one, so one watcher is enough.
   const lists = view.nodes
     .flatMap(({ id, state }) => (state === 'alive' ? (view.record(workloadsKind, id) ?? []) : []))
-    .flatMap((record) => (record.scope === scope ? record.reports : []))
-    .flatMap((report) => (report.state === 'selects' ? report.name : []));
+    .flatMap((record) => (record.scope === scope ? readNamespaceLists(record.reports) : []));
   const [namespace = '', ownName] = name.split('/');
   if (ownName !== undefined && lists.some((list) => !namespaceFilter(list)(namespace))) return 'unwatched';
   // The report that counts the dead workloads beyond the limit of a record names no namespace.
-  if (reports.some((report) => report.state === 'died' && !report.name.includes('/')))
+  if (problems.some((problem) => problem.type === 'outage' && !problem.name.includes('/')))
     return ownName === undefined ? 'watched' : 'unknown';
-  if (reports.some(({ state }) => state === 'watched')) return 'watched';
-  return reports.some(({ state }) => state === 'forbidden') ? 'unwatched' : 'unknown';
+  if (access === 'listed') return 'watched';
+  return access === 'no-right' ? 'unwatched' : 'unknown';
 }

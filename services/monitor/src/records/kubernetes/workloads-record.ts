@@ -1,9 +1,14 @@
-/** Workloads records (kind 34): what the watchers of a Kubernetes cluster know about its workloads (PROTOCOL 4.17). */
+/**
+ * Workloads records (kind 34): what the watchers of a Kubernetes cluster know about its workloads (PROTOCOL 4.17).
+ *
+ * A record is a list of reports, and the state of a report decides what its other fields mean. Only this file knows the
+ * states. It translates between the reports and the types of workload-types.ts: watchers write with `reportOf`, and all
+ * nodes read with `readClusterState` and `readHistory`.
+ */
 import { groupBy } from '@starling/contract';
-import type { FinderView } from '../finder-view.js';
 import { codecOf, field } from '@starling/telemetry/records/fields';
-import { agreeOnReports, membersByScope } from './agreement.js';
-import { machinesKind } from './machines-record.js';
+import { changeOfReport, isScaledToZeroIn, podFactsOf } from '../earlier-texts.js';
+import type { ChangeFacts } from './declared-change.js';
 import { reportFactsField } from './report-facts.js';
 import {
   maxRecordBytes,
@@ -15,7 +20,22 @@ import {
   type WatcherRecord,
 } from './reports.js';
 import { firstItemsOf } from '@starling/telemetry/records/shrinking';
-import { derived } from '@starling/telemetry/records/derived';
+import type {
+  AwaitedService,
+  BlockedMachine,
+  CheckTarget,
+  ClusterState,
+  CronJobFailure,
+  Fault,
+  FormerRevision,
+  ObjectHistory,
+  ReportedService,
+  ReportedWorkload,
+  ServiceFault,
+  WorkloadAccess,
+  WorkloadEvent,
+  WorkloadProblem,
+} from './workload-types.js';
 
 /**
  * What a report says about the workload in its `name`:
@@ -31,7 +51,7 @@ import { derived } from '@starling/telemetry/records/derived';
  * - `scaled`: the workload was scaled at `sinceMs`, as `reason` says.
  * - `changed`: fields of the workload, Service or Ingress changed at `sinceMs`, as `facts.change` says.
  * - `settled`: the latest rollout of the workload was complete at `sinceMs`.
- * - `ran`, `replaced`: all pods had the revision in `reason` from `sinceMs` on, or until `sinceMs` (former-revisions.ts).
+ * - `ran`, `replaced`: all pods had the revision in `reason` from `sinceMs` on, or until `sinceMs`.
  * - `labelled`: the workload, or the namespace in `name`, has the label in `reason`, such as `team=pay`.
  *
  * These states name a Service:
@@ -46,7 +66,7 @@ import { derived } from '@starling/telemetry/records/derived';
  * - `notifies`: the findings about Services and CronJobs cause notifications.
  * - `selects`: the watcher looks only at the namespaces of the list in `name`, such as `shop,team-*`.
  */
-const workloadStates = [
+export const workloadStates = [
   'died',
   'down',
   'stuck',
@@ -76,8 +96,10 @@ const workloadStates = [
 ] as const;
 
 export type WorkloadState = (typeof workloadStates)[number];
+/** Other files may order, store and publish reports, but read only their `name` and `sinceMs`. */
 export type WorkloadReport = Report<WorkloadState>;
 
+/** Returns a report in any state. Outside this file, only tests call this function. */
 export function fact(name: string, state: WorkloadState, reason = '', sinceMs = 0): WorkloadReport {
   return { name, state, isOverdue: false, sinceMs, reason };
 }
@@ -169,66 +191,226 @@ export const workloadsKind: WatcherKind<WorkloadsRecord, WorkloadState> = {
   reportsOf: ({ reports }) => reports,
 };
 
-export interface ReportedCluster {
-  readonly scope: string;
-  /** True if most nodes of the cluster are set to notify about workloads. */
-  readonly isNotifying: boolean;
-  /** The reports on which the watchers agree. */
-  readonly reports: readonly WorkloadReport[];
-  /** The ids of the nodes of the cluster, including the absent nodes. */
-  readonly members: readonly string[];
+const problemStates = { outage: 'died', 'failed-start': 'down', 'stuck-rollout': 'stuck' } as const;
+const problemTypes: Partial<Record<WorkloadState, WorkloadProblem['type']>> = {
+  died: 'outage',
+  down: 'failed-start',
+  stuck: 'stuck-rollout',
+};
+
+function faultReport(state: WorkloadState, { name, isOverdue, sinceMs, reason }: Fault): WorkloadReport {
+  return { name, state, isOverdue, sinceMs, reason };
 }
 
-type View = Pick<FinderView, 'nodes' | 'record' | 'asOf' | 'isReached'>;
+/** Writes each thing that a watcher can say. Empty `facts` take bytes, and tell a reader not to parse the `reason`. */
+export const reportOf = {
+  access: (access: Exclude<WorkloadAccess, 'no-answer'>) => fact('', access === 'listed' ? 'watched' : 'forbidden'),
+  applicationNotifications: () => fact('', 'notifies'),
+  namespaceList: (list: string) => fact(list, 'selects'),
+  problem: ({ type, name, isOverdue, sinceMs, reason, ...facts }: WorkloadProblem): WorkloadReport => ({
+    ...faultReport(problemStates[type], { name, isOverdue, sinceMs, reason }),
+    facts,
+  }),
+  cronJobFailure: (failure: CronJobFailure) => faultReport('run-failed', failure),
+  blockedMachine: ({ obstacle, ...fault }: BlockedMachine): WorkloadReport => ({
+    ...faultReport('blocked', fault),
+    facts: obstacle === undefined ? {} : { obstacle },
+  }),
+  serviceFault: ({ type, isScaledToZero, ...fault }: ServiceFault): WorkloadReport =>
+    type === 'no-ready-pod'
+      ? faultReport('unready', fault)
+      : { ...faultReport('unserved', fault), facts: isScaledToZero ? { isScaledToZero } : {} },
+  awaitedService: ({ service, caller, sinceMs }: AwaitedService) => fact(service, 'awaited', caller, sinceMs),
+  checkTarget: ({ check, type, name }: CheckTarget) => fact(name, type === 'workload' ? 'serves' : 'checked', check),
+  serviceWorkload: (service: string, workload: string) => fact(service, 'leads', workload),
+  finishingWorkload: (workload: string) => fact(workload, 'finishes'),
+  placement: (workload: string, machine: string) => fact(workload, 'placed', machine),
+  podDetail: (workload: string, key: string, value: string | number) => fact(workload, 'detail', `${key}=${value}`),
+  label: (name: string, key: string, value: string) => fact(name, 'labelled', `${key}=${value}`),
+  event: ({ type, name, atMs, detail }: WorkloadEvent) => fact(name, type, detail, atMs),
+  completeRollout: (workload: string, atMs: number) => fact(workload, 'settled', '', atMs),
+  /** @param words the result of `reasonOfChange` */
+  change: (name: string, change: ChangeFacts, words: string, atMs: number): WorkloadReport => ({
+    ...fact(name, 'changed', words, atMs),
+    facts: { change },
+  }),
+  revision: (workload: string, { id, sinceMs, untilMs, difference }: FormerRevision): WorkloadReport[] => [
+    fact(workload, 'ran', id, sinceMs),
+    { ...fact(workload, 'replaced', id, untilMs), facts: { change: difference } },
+  ],
+} as const;
 
-/** Returns the Kubernetes clusters whose nodes are set to watch workloads. */
-export const reportedClusters = derived((view: View): readonly ReportedCluster[] => {
-  return [...membersByScope(workloadsKind, view.nodes, view)].map(([scope, members]): ReportedCluster => {
-    const { reports, isConfirmed } = agreeOnReports(members, view.isReached);
-    // A lying node could claim to be the only node of another cluster, so a lone watcher counts only in its own cluster.
-    const isTrusted = isConfirmed || view.record(workloadsKind, view.asOf.node)?.scope === scope;
-    const alive = members.filter(({ node }) => node.state === 'alive');
-    const notifying = alive.filter(({ node }) => view.record(workloadsKind, node.id)?.isNotifying === true);
-    return {
-      scope,
-      isNotifying: notifying.length > alive.length / 2,
-      reports: isTrusted ? reports : [],
-      members: members.map(({ node }) => node.id),
-    };
+type Reports = readonly WorkloadReport[];
+
+function inStates(reports: Reports, ...states: readonly WorkloadState[]): WorkloadReport[] {
+  return reports.filter(({ state }) => states.includes(state));
+}
+
+function reasonsIn(reports: Reports, state: WorkloadState): string[] {
+  return inStates(reports, state).map(({ reason }) => reason);
+}
+
+function timeOf(reports: Reports, state: WorkloadState): number | undefined {
+  return reports.find((report) => report.state === state)?.sinceMs;
+}
+
+function byName<Value>(reports: Reports, read: (own: Reports) => Value): Map<string, Value> {
+  return new Map(
+    Array.from(
+      groupBy(reports, ({ name }) => name),
+      ([name, own]) => [name, read(own)],
+    ),
+  );
+}
+
+export function readClusterState(reports: Reports): ClusterState {
+  const faults = reports.flatMap(readFault);
+  const ofWorkloads = inStates(
+    reports,
+    'died',
+    'down',
+    'stuck',
+    'finishes',
+    'serves',
+    'placed',
+    'detail',
+    'rollout',
+    'stopped',
+  );
+  return {
+    access: readAccess(reports),
+    notifiesAboutApplications: reports.some(({ state }) => state === 'notifies'),
+    faults,
+    problems: faults.filter((fault) => fault.type !== 'failed-runs' && fault.type !== 'blocked-machine'),
+    blockedMachines: faults.filter((fault) => fault.type === 'blocked-machine'),
+    serviceFaults: readServiceFaults(reports),
+    awaitedServices: inStates(reports, 'awaited').map(({ name, reason, sinceMs }) => ({
+      service: name,
+      caller: reason,
+      sinceMs,
+    })),
+    checkTargets: inStates(reports, 'serves', 'checked').map(({ name, state, reason }) => ({
+      check: reason,
+      type: state === 'serves' ? 'workload' : 'service',
+      name,
+    })),
+    workloads: byName(ofWorkloads, readWorkload),
+    services: byName(inStates(reports, 'unready', 'unserved', 'leads'), readService),
+    labels: byName(inStates(reports, 'labelled'), (own) => reasonsIn(own, 'labelled')),
+  };
+}
+
+export function readAccess(reports: Reports): WorkloadAccess {
+  if (reports.some(({ state }) => state === 'watched')) return 'listed';
+  return reports.some(({ state }) => state === 'forbidden') ? 'no-right' : 'no-answer';
+}
+
+/** Returns the lists of the namespaces to which a watcher is limited, such as `shop,team-*`. */
+export function readNamespaceLists(reports: Reports): string[] {
+  return inStates(reports, 'selects').map(({ name }) => name);
+}
+
+export function readCronJobFailures(reports: Reports): CronJobFailure[] {
+  return inStates(reports, 'run-failed').map((report) => ({ ...faultOf(report), type: 'failed-runs' }));
+}
+
+function faultOf({ name, isOverdue, sinceMs, reason }: WorkloadReport): Fault {
+  return { name, isOverdue, sinceMs, reason };
+}
+
+function readFault(report: WorkloadReport): ClusterState['faults'] {
+  if (report.state === 'run-failed') return readCronJobFailures([report]);
+  if (report.state === 'blocked') return [{ ...podFactsOf(report), ...faultOf(report), type: 'blocked-machine' }];
+  return readProblem(report);
+}
+
+function readProblem(report: WorkloadReport): WorkloadProblem[] {
+  const type = problemTypes[report.state];
+  return type === undefined ? [] : [{ ...podFactsOf(report), ...faultOf(report), type }];
+}
+
+const detailPattern = /^(pod|container|initContainer|machine|image|restarts|exitCode|lacking)=(.+)$/;
+
+function readWorkload(reports: Reports): ReportedWorkload {
+  const details = reasonsIn(reports, 'detail').flatMap((reason) => {
+    const [, key, value = ''] = detailPattern.exec(reason) ?? [];
+    return key === undefined ? [] : [[key, value] as const];
   });
-});
+  return {
+    problems: reports.flatMap(readProblem),
+    isFinishing: reports.some(({ state }) => state === 'finishes'),
+    checks: reasonsIn(reports, 'serves'),
+    machines: reasonsIn(reports, 'placed'),
+    podDetails: Object.fromEntries(details),
+    rolledOutAtMs: timeOf(reports, 'rollout'),
+    stoppedAtMs: timeOf(reports, 'stopped'),
+  };
+}
+
+function readService(reports: Reports): ReportedService {
+  return { faults: readServiceFaults(reports), workloads: reasonsIn(reports, 'leads') };
+}
+
+function readServiceFaults(reports: Reports): ServiceFault[] {
+  return inStates(reports, 'unready', 'unserved').map((report) => ({
+    ...faultOf(report),
+    type: report.state === 'unready' ? 'no-ready-pod' : 'no-server',
+    isScaledToZero: isScaledToZeroIn(report),
+  }));
+}
+
+/** @param reports the reports about the objects of one name */
+export function readHistory(reports: Reports): ObjectHistory {
+  return {
+    name: reports[0]?.name ?? '',
+    events: reports.flatMap(({ state, name, sinceMs: atMs, reason: detail }) =>
+      state === 'rollout' || state === 'stopped' || state === 'scaled' ? { type: state, name, atMs, detail } : [],
+    ),
+    changes: inStates(reports, 'changed').flatMap((report) => {
+      const change = changeOfReport(report);
+      return change === null ? [] : { atMs: report.sinceMs, change };
+    }),
+    settledAtMs: timeOf(reports, 'settled'),
+    revisions: readRevisions(reports),
+  };
+}
+
+/** Returns the former revisions, oldest first, given the reports about one workload. */
+export function readRevisions(reports: Reports): FormerRevision[] {
+  return inStates(reports, 'replaced')
+    .flatMap(({ reason: id, sinceMs: untilMs, facts }) => {
+      if (facts?.change === undefined) return [];
+      const start = reports.find(({ state, reason }) => state === 'ran' && reason === id);
+      return { id, sinceMs: start?.sinceMs ?? untilMs, untilMs, difference: facts.change };
+    })
+    .sort((a, b) => a.untilMs - b.untilMs);
+}
+
+/** Returns true for the report of a `WorkloadEvent`. */
+export function isEvent({ state }: WorkloadReport): boolean {
+  return state === 'rollout' || state === 'stopped' || state === 'scaled';
+}
+
+export function isScaling({ state }: WorkloadReport): boolean {
+  return state === 'scaled';
+}
+
+/** Returns true for a report of changed fields, or of the end of a rollout. */
+export function isChangeDetail({ state }: WorkloadReport): boolean {
+  return state === 'changed' || state === 'settled';
+}
+
+/** Returns true for a usable half of a `FormerRevision`. The second half has no facts while the watchers disagree. */
+export function isOfRevision({ state, facts }: WorkloadReport): boolean {
+  return state === 'ran' || (state === 'replaced' && facts?.change !== undefined);
+}
 
 /**
- * Returns the view without the nodes of other Kubernetes clusters, whose workloads and Services may have the same names.
- * The default is the cluster of this node.
+ * Returns true if a workload or a Service has just died, or has just got labels. Either may be the cause of a failing check,
+ * whose message waits only briefly. That message also needs the labels, to find its receivers.
  */
-export function clusterViewOf(view: FinderView, scope = view.record(workloadsKind, view.asOf.node)?.scope): FinderView {
-  const nodes = view.nodes.filter(({ id }) => (view.record(workloadsKind, id)?.scope ?? scope) === scope);
-  return scope === undefined || nodes.length === view.nodes.length ? view : { ...view, nodes };
-}
-
-const reportsByName = derived((view: View): ReadonlyMap<string, readonly WorkloadReport[]> =>
-  groupBy(
-    reportedClusters(view).flatMap((cluster) => cluster.reports),
-    (report) => report.name,
-  ),
-);
-
-/** Returns the agreed reports about the workload and the Service of one name. */
-export function reportsAbout(view: View, name: string): readonly WorkloadReport[] {
-  return reportsByName(view).get(name) ?? [];
-}
-
-export type WorkloadCoverage = 'watched' | 'switched off' | 'no right to list them' | 'no answer from the API server';
-
-/** Tells for each Kubernetes cluster whether its workloads are watched, or why they are not. */
-export function workloadCoverage(view: View): WorkloadCoverage[] {
-  return [...membersByScope(machinesKind, view.nodes, view).keys()].map((scope) => {
-    const states = reportedClusters(view)
-      .find((cluster) => cluster.scope === scope)
-      ?.reports.map(({ state }) => state);
-    if (states === undefined) return 'switched off';
-    if (states.includes('watched')) return 'watched';
-    return states.includes('forbidden') ? 'no right to list them' : 'no answer from the API server';
-  });
+export function hasUrgentNews(reports: Reports, previous: Reports): boolean {
+  return inStates(reports, 'died', 'unserved', 'labelled').some(
+    ({ name, state }) => !previous.some((earlier) => earlier.name === name && earlier.state === state),
+  );
 }

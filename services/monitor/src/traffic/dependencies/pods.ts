@@ -7,7 +7,7 @@ import type { Needs } from '../../core/feature/needs.js';
 import { currentViewOf } from '../../core/findings/finder.js';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import { applicationMapOf, entriesForRecord, maxListedUses, podEdgesKind } from '../../records/kubernetes/pod-edges.js';
-import { clusterViewOf, reportsAbout } from '../../records/kubernetes/workloads-record.js';
+import { clusterViewOf, reportedService } from '../../records/kubernetes/reported-clusters.js';
 import { addressesOf } from '@starling/telemetry/machine/container-names';
 import { NamespaceOwners, type NamespaceSource } from './namespaces.js';
 import { followShortCalls } from './pod-short-calls.js';
@@ -57,8 +57,7 @@ export async function learnPodEdges(
     },
     serverAt: (address, port) => names.targetAt(address, port),
     otherCalls: () => shortCallsIn(view),
-    serverState: (service) =>
-      reportsAbout(view, service).some(({ state }) => state === 'unready' || state === 'unserved') ? 'closed' : 'open',
+    serverState: (service) => (reportedService(view, service).faults.length > 0 ? 'closed' : 'open'),
     inheritedBy: (workload) => applicationMapOf(view).byCaller.get(workload) ?? [],
   };
   const publishEdges = (): void => {

@@ -9,7 +9,7 @@ import { watcherCount } from '../../records/kubernetes/agreement.js';
 import type { Cluster } from '../../platform/kubernetes/cluster.js';
 import type { RouteSnapshot, RouteWatch } from '../../platform/kubernetes/routes.js';
 import { namespaceFilter } from '../../platform/kubernetes/selection.js';
-import { workloadsKind } from '../../records/kubernetes/workloads-record.js';
+import { readAccess, workloadsKind } from '../../records/kubernetes/workloads-record.js';
 import { Backends } from './backends.js';
 import { ControllerPaths } from './controller-paths.js';
 import { sitesIn, withRejectedRoutes } from './routes.js';
@@ -59,7 +59,7 @@ export class ClusterEntrances implements EntranceSource {
     const { network, self } = this.#context;
     const isWatcher = (id: string): boolean => {
       const record = network.record(workloadsKind, id);
-      return record?.scope === this.scope && record.reports.some(({ state }) => state === 'watched');
+      return record?.scope === this.scope && readAccess(record.reports) === 'listed';
     };
     if (!isWatcher(self.id) && !this.#isFurtherProber()) {
       // While the API server is away, no node counts as a watcher, and the known entrances must still be requested.

@@ -11,7 +11,7 @@ import { isConclusive, isFailure, isUnreached } from '../../platform/probes/outc
 import type { ProbeResult } from '../../platform/probes/probes.js';
 import type { Declaration } from '../../records/entrances/declaration.js';
 import { type Entrance, isExcused, isFailing } from '../../records/entrances/record.js';
-import { reportsAbout } from '../../records/kubernetes/workloads-record.js';
+import { reportedService, reportedWorkload } from '../../records/kubernetes/reported-clusters.js';
 import { ControllerRestart } from './controller-restart.js';
 import { hasFailingRequests } from '../../records/request-counts.js';
 import { allowedOutageMs } from './entrance-checks.js';
@@ -102,10 +102,8 @@ function mayLackAccess({ outcome, status }: ProbeResult): boolean {
 
 /** Returns true if the watchers of the cluster say that no ready pod serves the backend. */
 function lacksServer({ backend, workloads = [] }: Declaration, view: FinderView): boolean {
-  const hasDied = (workload: string): boolean => reportsAbout(view, workload).some(({ state }) => state === 'died');
+  const hasDied = (workload: string): boolean =>
+    reportedWorkload(view, workload).problems.some(({ type }) => type === 'outage');
   // The watchers report on only a few Services, and on more workloads.
-  return (
-    reportsAbout(view, backend).some(({ state }) => state === 'unready' || state === 'unserved') ||
-    (workloads.length > 0 && workloads.every(hasDied))
-  );
+  return reportedService(view, backend).faults.length > 0 || (workloads.length > 0 && workloads.every(hasDied));
 }

@@ -9,7 +9,7 @@ import type { FeatureContext } from '../../core/feature/feature.js';
 import type { Needs } from '../../core/feature/needs.js';
 import { completeFinding, type FinderView, type FindingDraft } from '../../core/findings/finder.js';
 import { noteBlindSpot, noteRead } from '@starling/telemetry/records/blind-spots';
-import { reportedClusters } from '../../records/kubernetes/workloads-record.js';
+import { reportedClusters } from '../../records/kubernetes/reported-clusters.js';
 import { ifUnread } from '@starling/telemetry/machine/errors';
 import { type PodReport, podReportsKind, reportLimits } from '../../records/service-reports.js';
 import { LogJudge, reportedLines } from './log-judge.js';
@@ -87,15 +87,15 @@ function isDead({ cause }: Finding): boolean {
  * while its pods are on a few machines. A node states its machine itself, so a machine that two nodes claim has no reporter.
  */
 function mayRun({ id, labels }: FinderView['nodes'][number], workload: string, view: FinderView): boolean {
-  const { members = [], reports = [] } = reportedClusters(view).find((cluster) => cluster.members.includes(id)) ?? {};
-  if (reports.length === 0) return false;
+  const cluster = reportedClusters(view).find(({ members }) => members.includes(id));
+  if (cluster === undefined || cluster.reports.length === 0) return false;
   const machine = labels['machine'];
-  const memberIds = new Set(members);
+  const memberIds = new Set(cluster.members);
   const others = view.nodes.filter((other) => other.id !== id && other.state === 'alive' && memberIds.has(other.id));
   // The operator may have switched the names of machines off for the whole cluster.
   if (machine === undefined) return others.every((other) => other.labels['machine'] === undefined);
   if (others.some((other) => other.labels['machine'] === machine)) return false;
-  const placed = reports.flatMap(({ name, state, reason }) => (name === workload && state === 'placed' ? reason : []));
+  const placed = cluster.workloads.get(workload)?.machines ?? [];
   return placed.length === 0 || placed.includes(machine);
 }
 
