@@ -26,18 +26,12 @@ export const limits = {
   certificateToleranceMs: 120_000,
   /** In a trust record. */
   maxRoots: 16,
-  /** That a node reports at a time. */
-  maxConditions: 16,
   /** Kinds, and names, in a capability record. */
   maxCapabilities: 256,
   /** In a dismissal record. */
   maxDismissals: 128,
-  /** Problems in a notification record. */
-  maxNotified: 256,
   /** In a recap record. */
   maxRecapSeries: 16,
-  /** Maximum number of incidents in a recap record. */
-  maxIncidents: 64,
 
   /** Including handshakes. */
   maxConnections: 256,

@@ -2,7 +2,7 @@
  * The wire format in which nodes tell each other which notifications were sent, to avoid duplicates (record kind 8,
  * PROTOCOL 4.10).
  */
-import { compareBytes, encodeUtf8, limits, Reader, toHex, Writer } from '@starling/gossip/format';
+import { compareBytes, encodeUtf8, Reader, toHex, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
 
@@ -17,10 +17,12 @@ export interface Notified {
 }
 
 const keyBytes = 8;
+/** Maximum number of problems in one record. Every release rejects a record with more. */
+const maxNotified = 256;
 
 /** Encodes the newest message counters, sorted by key. The keys must be unique. */
 export function encodeNotifications(notified: readonly Notified[]): Uint8Array {
-  const kept = notified.slice(-limits.maxNotified).sort((a, b) => compareBytes(a.key, b.key));
+  const kept = notified.slice(-maxNotified).sort((a, b) => compareBytes(a.key, b.key));
   const writer = new Writer().varint(kept.length);
   for (const { key, count } of kept) writer.bytes(key).varint(count);
   return writer.finish();
@@ -29,7 +31,7 @@ export function encodeNotifications(notified: readonly Notified[]): Uint8Array {
 /** Decodes a node's message counters. Returns null for an invalid payload. */
 export function decodeNotifications(payload: Uint8Array): readonly Notified[] | null {
   const reader = new Reader(payload);
-  const length = reader.varintUpTo(limits.maxNotified);
+  const length = reader.varintUpTo(maxNotified);
   const notified: Notified[] = [];
   for (let i = 0; i < length && !reader.failed; i++) {
     const previous = notified.at(-1);
@@ -47,7 +49,7 @@ export const notificationsKind: RecordKind<readonly Notified[]> = {
   role: 'report',
   priority: 'essential',
   summary: 'The notifications that were sent, so that several senders send each only once.',
-  maxBytes: 2 + limits.maxNotified * (keyBytes + 8),
+  maxBytes: 2 + maxNotified * (keyBytes + 8),
   examples: [
     [],
     [

@@ -1,6 +1,6 @@
-import { limits } from '@starling/gossip';
 import type { Condition } from '../records/conditions.js';
 import { expect, it } from 'vitest';
+import { maxIncidents } from './format/recap.js';
 import { MachineLog } from './machine-log.js';
 
 const minuteMs = 60_000;
@@ -52,10 +52,10 @@ it('forgets what is older than a week, and the oldest beyond its limit', () => {
   log.update([], 16 * dayMs);
   expect(log.incidents).toEqual([]);
   log.update(
-    Array.from({ length: limits.maxIncidents + 1 }, (_, i) => condition(`c${i}`)),
+    Array.from({ length: maxIncidents + 1 }, (_, i) => condition(`c${i}`)),
     16 * dayMs,
   );
-  expect([log.incidents.length, log.incidents[0]?.id]).toEqual([limits.maxIncidents, 'c1']);
+  expect([log.incidents.length, log.incidents[0]?.id]).toEqual([maxIncidents, 'c1']);
 });
 
 it('moves the times of this run when the clock is set, and not those of earlier runs', () => {

@@ -1,6 +1,5 @@
 /** Records the last week of this machine's conditions, and of the periods in which its node did not run. */
-import { limits } from '@starling/gossip';
-import type { Incident } from './format/recap.js';
+import { type Incident, maxIncidents } from './format/recap.js';
 import type { Condition } from '../records/conditions.js';
 
 const maxAgeMs = 7 * 86_400_000;
@@ -66,7 +65,7 @@ export class MachineLog {
     }));
     this.#incidents = [...updated, ...begun]
       .filter(({ untilMs }) => untilMs === null || untilMs > nowMs - maxAgeMs)
-      .slice(-limits.maxIncidents);
+      .slice(-maxIncidents);
   }
 
   /**

@@ -1,9 +1,10 @@
 import { mainMetrics } from '@starling/contract';
 import { limits, metricId } from '@starling/gossip';
 import { expect, it } from 'vitest';
+import { maxConditions } from '../records/conditions.js';
 import { maxNodesForAllSeries } from './history-publisher.js';
 import { gaugeNamed as gauge, VirtualNode } from './history.fixture.js';
-import { encodeRecap, recapSteps } from './format/recap.js';
+import { encodeRecap, maxIncidents, recapSteps } from './format/recap.js';
 import { chooseSeries } from './series-choice.js';
 
 const cpu = gauge('system.cpu.utilization');
@@ -58,7 +59,7 @@ it.each([
 });
 
 it('chooses no more than the publisher accepts, however long the ids are', () => {
-  const judged = Array.from({ length: limits.maxConditions }, (_, i) => `${i}`.padEnd(250 + i, 'x'));
+  const judged = Array.from({ length: maxConditions }, (_, i) => `${i}`.padEnd(250 + i, 'x'));
   const [hour, day] = [recapSteps.hour, recapSteps.day].map(({ max }) => new Array<number>(max).fill(1)) as [
     number[],
     number[],
@@ -70,7 +71,7 @@ it('chooses no more than the publisher accepts, however long the ids are', () =>
     dayMaxima: day,
   }));
   const incident = { type: 'warning', sinceMs: 1, untilMs: 2, id: 'a', text: 'b'.repeat(26) } as const;
-  const incidents = Array.from({ length: limits.maxIncidents }, () => incident);
+  const incidents = Array.from({ length: maxIncidents }, () => incident);
   const predecessor = { nodeId: '0e'.repeat(32), ownSteps: 300 };
   const bytes = encodeRecap({ endMs: Date.now(), lag: 0, predecessor, series, incidents }).length;
   // The history must leave room in a gossip message for the header and for the largest set of live values.

@@ -2,8 +2,11 @@
  * The wire format of conditions (record kind 6), which a node raises about its own machine (PROTOCOL 4.8).
  */
 import { maxTimeMs } from '@starling/contract';
-import { encodeUtf8, limits, Reader, truncateText, Writer } from '@starling/gossip/format';
+import { encodeUtf8, Reader, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from './record-kind.js';
+
+/** Maximum number of conditions in one record. Every release rejects a record with more. */
+export const maxConditions = 16;
 
 /** The severities, from lowest to highest. */
 export const severities = ['warning', 'critical'] as const;
@@ -53,7 +56,7 @@ const controlCharacter = /\p{Cc}/u;
 /** Encodes a node's conditions. Conditions beyond `maxConditions` are dropped, and long texts are truncated. */
 export function encodeConditions(conditions: readonly Condition[]): Uint8Array {
   const byId = new Map(conditions.map((condition) => [publishedId(condition.id), condition]));
-  const kept = [...byId].slice(0, limits.maxConditions);
+  const kept = [...byId].slice(0, maxConditions);
   const writer = new Writer().u8(kept.length);
   for (const [id, { severity, sinceMs, metric, value, threshold, text }] of kept) {
     writer.text(id).u8(severities.indexOf(severity)).varint(sinceMs).text(truncateText(metric, max.metricBytes));
@@ -79,7 +82,7 @@ export function publishedId(id: string): string {
 export function decodeConditions(payload: Uint8Array): readonly Condition[] | null {
   const reader = new Reader(payload);
   const count = reader.u8();
-  if (count > limits.maxConditions) return null;
+  if (count > maxConditions) return null;
   const conditions: Condition[] = [];
   for (let i = 0; i < count && !reader.failed; i++) {
     const id = reader.text(max.idBytes);
@@ -103,7 +106,7 @@ export const conditionsKind: RecordKind<readonly Condition[]> = {
   role: 'faults',
   priority: 'essential',
   summary: 'What the node finds wrong with its machine; empty when all is well.',
-  maxBytes: 1 + limits.maxConditions * (max.idBytes + max.metricBytes + max.textBytes + 31),
+  maxBytes: 1 + maxConditions * (max.idBytes + max.metricBytes + max.textBytes + 31),
   examples: [
     [],
     [

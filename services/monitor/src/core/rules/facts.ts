@@ -4,7 +4,7 @@
  */
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, field } from '@starling/telemetry/records/fields';
-import { type Condition, type NamedFacts, publishedId } from '@starling/telemetry/records/conditions';
+import { type Condition, maxConditions, type NamedFacts, publishedId } from '@starling/telemetry/records/conditions';
 import { firstItems } from '@starling/telemetry/records/shrinking';
 
 export interface ConditionFacts extends Required<Pick<Condition, 'id' | 'isTimeout' | 'culprit'>> {
@@ -12,7 +12,6 @@ export interface ConditionFacts extends Required<Pick<Condition, 'id' | 'isTimeo
   readonly named?: readonly { readonly name: string; readonly value: string }[];
 }
 
-const maxConditions = 16;
 const releasedField = field.object<Omit<ConditionFacts, 'named'>>({
   id: field.text(192),
   isTimeout: field.boolean,

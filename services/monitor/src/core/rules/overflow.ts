@@ -1,7 +1,6 @@
 /** Chooses which conditions a node publishes when more conditions fire than fit in one record. */
-import { limits } from '@starling/gossip/format';
 import { kindOf } from '../findings/finding-kinds.js';
-import type { Condition } from '@starling/telemetry/records/conditions';
+import { type Condition, maxConditions } from '@starling/telemetry/records/conditions';
 
 export function ruleOf({ id }: Pick<Condition, 'id'>): string {
   return id.split(':', 1)[0] ?? id;
@@ -46,8 +45,8 @@ export function worstFirst(conditions: readonly Condition[], previousIds: readon
 
 /** If there are too many conditions to publish, replaces the surplus by one condition that counts them. */
 export function withOverflow(sorted: readonly Condition[]): readonly Condition[] {
-  if (sorted.length <= limits.maxConditions) return sorted;
-  const hidden = sorted.slice(limits.maxConditions - 1);
+  if (sorted.length <= maxConditions) return sorted;
+  const hidden = sorted.slice(maxConditions - 1);
   const counts = new Map<string, number>();
   for (const condition of hidden) counts.set(ruleOf(condition), (counts.get(ruleOf(condition)) ?? 0) + 1);
   const rules = [...counts].map(([rule, count]) => `${count} of ${rule}`).join(', ');
@@ -61,5 +60,5 @@ export function withOverflow(sorted: readonly Condition[]): readonly Condition[]
     text: `${hidden.length} more conditions: ${rules}`,
     facts: { value: String(hidden.length), rules: [...counts].map(([rule, count]) => `${rule} (${count})`).join(', ') },
   };
-  return [...sorted.slice(0, limits.maxConditions - 1), summary];
+  return [...sorted.slice(0, maxConditions - 1), summary];
 }

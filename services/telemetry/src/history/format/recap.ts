@@ -91,6 +91,8 @@ const maxByte = 254;
 const missingByte = 255;
 /** Maximum size of an incident's id or text, in bytes of UTF-8. */
 const maxTextBytes = 192;
+/** Maximum number of incidents in one record. Every release rejects a record with more. */
+export const maxIncidents = 64;
 /** Maximum total size of the incidents in a record that this node writes. */
 const maxIncidentsBytes = 2_048;
 /**
@@ -133,7 +135,7 @@ export function encodeRecap({ endMs, lag, predecessor, series, incidents = [] }:
 function writeIncidents(writer: Writer, incidents: readonly Incident[]): Writer {
   const kept: Uint8Array[] = [];
   let bytes = 0;
-  for (const { type, sinceMs, untilMs, id, text } of incidents.slice(-limits.maxIncidents).reverse()) {
+  for (const { type, sinceMs, untilMs, id, text } of incidents.slice(-maxIncidents).reverse()) {
     const encoded = new Writer()
       .u8(incidentTypes.indexOf(type))
       .varint(sinceMs)
@@ -150,7 +152,7 @@ function writeIncidents(writer: Writer, incidents: readonly Incident[]): Writer 
 
 function readIncidents(reader: Reader): Incident[] {
   const count = reader.u8();
-  if (count > limits.maxIncidents) reader.fail();
+  if (count > maxIncidents) reader.fail();
   const incidents: Incident[] = [];
   for (let i = 0; i < count && !reader.failed; i++) {
     const type = incidentTypes[reader.u8()];
