@@ -3,7 +3,7 @@
  * notation of PROTOCOL 1.1:
  *
  *     const problem = field.object({ name: field.text(64), sinceMs: field.time });
- *     const problemsKind = { name, number, summary, examples, ...codecOf(field.list(problem, 16)) };
+ *     const problemsKind = { name, number, summary, examples, ...codecOf(field.list(field.sized(problem), 16)) };
  */
 import { Reader, truncateText, varintBytes, Writer } from '@starling/gossip/format';
 import type { RecordKind } from './record-kind.js';
@@ -116,13 +116,38 @@ function mapped<Value, Wire>(
   };
 }
 
-/** A field that was appended to a released record. A stored payload that ends before the field yields `fallback`. */
+/**
+ * Writes an item's length before the item, so that a later release can append fields to the item (PROTOCOL 1.1).
+ * The decoder skips what follows the last known field. Use `sized` for the items of every new list.
+ */
+function sized<Item>(item: Field<Item>): Field<Item> {
+  return {
+    maxBytes: varintBytes(item.maxBytes) + item.maxBytes,
+    write: (writer, value) => {
+      const itemWriter = new Writer();
+      item.write(itemWriter, value);
+      writer.blob(itemWriter.finish());
+    },
+    read: (reader) => {
+      // The item of a later release may exceed `item.maxBytes`, so only the end of the payload limits the length.
+      const itemReader = new Reader(reader.blob(reader.remaining));
+      const value = item.read(itemReader);
+      if (itemReader.failed) reader.fail();
+      return value;
+    },
+  };
+}
+
+/**
+ * A field that was appended to a released record, or to a `sized` item. A payload or an item that ends before the field
+ * yields `fallback`.
+ */
 function appended<Value>(last: Field<Value>, fallback: Value): Field<Value> {
   return { ...last, read: (reader) => (reader.remaining === 0 ? fallback : last.read(reader)) };
 }
 
 /**
- * A released list whose items have gained optional fields. The new fields follow the whole list, so that a stored
+ * A released list whose items are not `sized` and have gained optional fields. The new fields follow the whole list, so that a stored
  * payload without them still opens, and only the items that have such a field take room there.
  * The list must be the end of its record.
  * @param added the new fields. A field that is zero, false or empty is absent from the decoded item.
@@ -187,6 +212,7 @@ export const field = {
   object,
   optional,
   mapped,
+  sized,
   appended,
   extendedList,
 } as const;
