@@ -8,7 +8,7 @@ export { containersKind } from './kubernetes/pods/record.js';
 export { dependenciesKind } from './records/used-ports.js';
 export { clientTraitsKind } from './traffic/dependencies/traits.js';
 export { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
-export { localServicesKind } from './records/local-services.js';
+export { localServicesKind } from './traffic/common/local-services-record.js';
 export { servedPortsKind } from './records/served-ports.js';
 export { resolverHealthKind } from './host/expectations/resolver-health.js';
 export { expectationsKind, retireRequestsKind } from './host/expectations/record.js';
@@ -17,7 +17,7 @@ export { recapKind } from '@starling/telemetry/history/format/recap';
 export { machinesKind } from './records/kubernetes/machines-record.js';
 export { linksKind } from './members/links/record.js';
 export { notificationsKind, receiversKind, senderKind } from './records/notification-records.js';
-export { receiptsKind } from './records/receipts.js';
+export { receiptsKind } from './alerting/common/receipts-record.js';
 export { restartsKind } from '@starling/telemetry/records/restarts';
 export { silencesKind } from './alerting/silences/record.js';
 export { revocationsAppliedKind, revocationsKind } from '@starling/telemetry/members/revocations/record';
@@ -35,7 +35,7 @@ export {
   votesKind,
 } from './traffic/checks/record.js';
 export { entrancesKind } from './records/entrances/record.js';
-export { reachedPortsKind } from './records/entrances/reached-ports.js';
+export { reachedPortsKind } from './traffic/entrances/reached-ports.js';
 export { usualWaitsKind } from './traffic/examination/record.js';
 export { requestCountsKind } from './records/request-counts.js';
 export { listeningPeersKind, stallsKind } from './records/stalls.js';
@@ -49,7 +49,7 @@ export { clusterDetailsKind } from './kubernetes/cluster-health/details-record.j
 export { endingsKind } from './host/expectations/endings.js';
 export { ephemeralKind } from '@starling/telemetry/members/ephemeral/record';
 export { conditionFactsKind } from './core/rules/facts.js';
-export { podReportsKind, serviceReportsKind } from './records/service-reports.js';
+export { podReportsKind, serviceReportsKind } from './traffic/common/service-reports.js';
 export { podEdgesKind } from './records/kubernetes/pod-edges.js';
 export { servicesKind } from './host/consumers/services-record.js';
 export { containerStatesKind } from './records/container-states.js';

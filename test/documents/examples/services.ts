@@ -12,15 +12,15 @@ import {
   resolverHealthKind,
 } from '../../../services/monitor/src/host/expectations/resolver-health.js';
 import { containerStatesKind } from '../../../services/monitor/src/records/container-states.js';
-import { reachedPortsKind } from '../../../services/monitor/src/records/entrances/reached-ports.js';
+import { reachedPortsKind } from '../../../services/monitor/src/traffic/entrances/reached-ports.js';
 import { entrancesKind } from '../../../services/monitor/src/records/entrances/record.js';
-import { localServicesKind } from '../../../services/monitor/src/records/local-services.js';
+import { localServicesKind } from '../../../services/monitor/src/traffic/common/local-services-record.js';
 import { servedPortsKind, tagOf } from '../../../services/monitor/src/records/served-ports.js';
 import {
   healthyReport,
   type ServiceReport,
   serviceReportsKind,
-} from '../../../services/monitor/src/records/service-reports.js';
+} from '../../../services/monitor/src/traffic/common/service-reports.js';
 import { dependenciesKind } from '../../../services/monitor/src/records/used-ports.js';
 import { checkFindings } from '../../../services/monitor/src/traffic/checks/findings.js';
 import { checkQualityKind, type Vote, votesKind } from '../../../services/monitor/src/traffic/checks/record.js';

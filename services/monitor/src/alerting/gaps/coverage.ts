@@ -20,7 +20,7 @@ import { outsideProbersOf } from '../../core/policy/outside-probers.js';
 import { containerStatesKind } from '../../records/container-states.js';
 import { agreedEntrances } from '../../records/entrances/agreed.js';
 import { notificationsKind, receiversKind } from '../../records/notification-records.js';
-import { receiptsKind } from '../../records/receipts.js';
+import { receiptsKind } from '../common/receipts-record.js';
 import { countersBySite } from '../../records/request-counts.js';
 import { restartsKind } from '@starling/telemetry/records/restarts';
 import { describeGaps, type Gap, gapOf } from './gap.js';

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
 import { readPolicy } from '../../core/policy/policy.js';
 import { notificationsKind } from '../../records/notification-records.js';
-import { receiptLimits, receiptsKind } from '../../records/receipts.js';
+import { receiptLimits, receiptsKind } from '../common/receipts-record.js';
 import { DeliveryError } from './delivery-queue.js';
 import { sentenceOf } from './message.js';
 import { SenderNetwork } from './notifier.fixture.js';

@@ -7,7 +7,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { NodeId, Now } from '@starling/gossip';
-import type { Receipt } from '../../records/receipts.js';
+import type { Receipt } from '../common/receipts-record.js';
 import type { DeliveryQueue } from './delivery-queue.js';
 import type { Announcement, Restatement } from './notification-plan.js';
 import { ownNoteOf, receiptKeyOf, type Receipts } from './receipts.js';

@@ -3,7 +3,7 @@ import { type Finding, printable } from '@starling/contract';
 import { BoundedMap, type NodeId, toHex } from '@starling/gossip';
 import type { FinderView } from '../../core/findings/finder.js';
 import type { Notified } from '../../records/notification-records.js';
-import type { ReceiptsRecord } from '../../records/receipts.js';
+import type { ReceiptsRecord } from '../common/receipts-record.js';
 import { receiverNameOf, sinkIdOf } from './addresses.js';
 import { alertCounters } from './problem-news.js';
 import { lacksAlert, receiptKeyOf, Receipts } from './receipts.js';

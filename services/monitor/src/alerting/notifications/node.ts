@@ -31,7 +31,7 @@ import { Notifier, type NotifierOptions } from './notifier.js';
 import type { SinkStatus } from './outlets.js';
 import { type KnownPage, learnPageAddress, pageSettings } from './page-address.js';
 import { notificationsKind } from '../../records/notification-records.js';
-import { receiptsKind } from '../../records/receipts.js';
+import { receiptsKind } from '../common/receipts-record.js';
 import { listReceivers } from './routing.js';
 import { startSenderMemory } from './sender-memory.js';
 import { emptyState, notificationState, recoverState } from './stored-state.js';

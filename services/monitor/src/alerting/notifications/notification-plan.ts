@@ -9,7 +9,7 @@ import { causeWaitMs } from '../../core/causes/grouping.js';
 import { type Problem, type Problems, rootOf } from '../../core/incidents/problem.js';
 import { isAbsence, isHarm, isLateness } from '../../core/findings/finding-kinds.js';
 import { allExceptions, type ExceptionSwitch, holds } from '../../core/findings/exceptions.js';
-import type { Receipt } from '../../records/receipts.js';
+import type { Receipt } from '../common/receipts-record.js';
 import { receiverNameOf, sinkIdOf } from './addresses.js';
 import {
   absenceAwaitsLateNodes,

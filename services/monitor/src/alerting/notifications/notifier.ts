@@ -15,7 +15,7 @@ import type { Heartbeat } from './heartbeat.js';
 import { linesOf, type Notification, type MessageContext } from './message.js';
 import { type Announcement, NotificationPlan, notificationTimes } from './notification-plan.js';
 import { notificationsKind, receiversKind, senderKind, type SenderState } from '../../records/notification-records.js';
-import { receiptsKind } from '../../records/receipts.js';
+import { receiptsKind } from '../common/receipts-record.js';
 import { type Outlet, type OutletOptions, Outlets, type SinkStatus } from './outlets.js';
 import { ownAbsence, testMessage } from './own-findings.js';
 import { receiptKeyOf } from './receipts.js';

@@ -1,7 +1,7 @@
 /** The destinations of this sender, and the accounts of what they and the destinations of other senders were told. */
 import type { NodeId, Now } from '@starling/gossip';
 import type { KnownNetwork } from '@starling/telemetry/feature/feature';
-import { receiptLimits, receiptsKind, type ReceiptsRecord } from '../../records/receipts.js';
+import { receiptLimits, receiptsKind, type ReceiptsRecord } from '../common/receipts-record.js';
 import { receiverNameOf, type Sink, sinkIdOf } from './addresses.js';
 import { Debts } from './debts.js';
 import { asMissed, DeliveryQueue } from './delivery-queue.js';

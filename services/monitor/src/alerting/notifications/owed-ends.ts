@@ -13,7 +13,7 @@ import type { Finding } from '@starling/contract';
 import { completeFinding } from '../../core/findings/finder.js';
 import type { ProblemEnd } from '../../core/incidents/problem.js';
 import { type WithdrawalReason, withdrawalTexts } from '../../core/rules/withdrawals.js';
-import { type EndedProblem, type Receipt, receiptLimits } from '../../records/receipts.js';
+import { type EndedProblem, type Receipt, receiptLimits } from '../common/receipts-record.js';
 import { type MessageItem, readNote } from './message.js';
 import type { Restatement } from './notification-plan.js';
 import { ownNoteOf, receiptKeyOf, type Receipts } from './receipts.js';

@@ -7,7 +7,7 @@ import { countsSiteOf } from '../common/counted-sites.js';
 import { type Problem, rootOf, type SavedProblem } from '../../core/incidents/problem.js';
 import { isHarm, isOutage, kindOf } from '../../core/findings/finding-kinds.js';
 import { type ExceptionSwitch, holds } from '../../core/findings/exceptions.js';
-import { type Receipt, receiptCounterOf } from '../../records/receipts.js';
+import { type Receipt, receiptCounterOf } from '../common/receipts-record.js';
 import { sinkIdOf } from './addresses.js';
 import { confirmationIsNotWorse, guessedVictimIsNews, movedHarmIsNews, predictedHarmIsNoNews } from './exceptions.js';
 import { Flapping } from './flapping.js';

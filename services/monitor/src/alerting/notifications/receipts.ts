@@ -5,7 +5,7 @@
  */
 import { type Finding, maxTimeMs } from '@starling/contract';
 import { BoundedMap } from '@starling/gossip';
-import { type Receipt, receiptCounterOf, receiptLimits } from '../../records/receipts.js';
+import { type Receipt, receiptCounterOf, receiptLimits } from '../common/receipts-record.js';
 import { isFirstNews, isFollowUp } from './delivery-queue.js';
 import type { MessageItem } from './message.js';
 import { keyOf, maxProblems } from './told-counts.js';

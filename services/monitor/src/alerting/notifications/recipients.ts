@@ -1,7 +1,7 @@
 /** Decides which destination gets which announcement. */
 import type { Finding } from '@starling/contract';
 import { kindOf } from '../../core/findings/finding-kinds.js';
-import type { PublishedSink } from '../../records/receipts.js';
+import type { PublishedSink } from '../common/receipts-record.js';
 import { receiverNameOf, receivers, type SinkIdentity } from './addresses.js';
 import { failureRule } from './broken-line.js';
 import { isVictim, type MessageItem } from './message.js';

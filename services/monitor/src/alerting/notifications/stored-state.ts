@@ -5,7 +5,7 @@
 import { type Finding, raisesAlert } from '@starling/contract';
 import { isHarm } from '../../core/findings/finding-kinds.js';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import type { Receipt } from '../../records/receipts.js';
+import type { Receipt } from '../common/receipts-record.js';
 import type { QueuedItem } from './delivery-queue.js';
 import { type CountsByKey, keyOf } from './told-counts.js';
 import type { KnownProblem } from './problem-news.js';

@@ -13,7 +13,7 @@ import type { FinderView } from '../../core/findings/finder.js';
 import { nodeById } from '@starling/telemetry/members/find-node';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import { servedPortsKind, tagOf } from '../../records/served-ports.js';
-import { serviceReportsKind } from '../../records/service-reports.js';
+import { serviceReportsKind } from '../common/service-reports.js';
 import { sshPort } from './flows.js';
 import { hasPortlessService, isContainerOwner, isPortlessService, localNeedsOf } from './local-needs.js';
 import { isDataStorePort, isSameUse, isWatcher, isWorking, type Member, Pools, unitsOf, unnamedUnit } from './pools.js';

@@ -16,7 +16,7 @@ import {
   type ShortClient,
   tagOf,
 } from '../../records/served-ports.js';
-import { serviceReportsKind } from '../../records/service-reports.js';
+import { serviceReportsKind } from '../common/service-reports.js';
 import { AddressBook, matchHints, matchRates, OwnHints } from './addresses.js';
 import { ClientNames } from './client-names.js';
 import { ContainerSource } from './containers/source.js';

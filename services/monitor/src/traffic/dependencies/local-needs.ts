@@ -6,10 +6,10 @@ import { decodeOwner, happened } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { type Need, subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
-import { localServicesKind } from '../../records/local-services.js';
+import { localServicesKind } from '../common/local-services-record.js';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
 import { type PortState, servedPortsKind } from '../../records/served-ports.js';
-import { areUnusual, type ServiceReport, serviceReportsKind, unixPort } from '../../records/service-reports.js';
+import { areUnusual, type ServiceReport, serviceReportsKind, unixPort } from '../common/service-reports.js';
 
 const exposedStates: readonly PortState[] = ['open', 'queued', 'unanswered'];
 

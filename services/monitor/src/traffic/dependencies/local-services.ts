@@ -4,7 +4,7 @@
  */
 import type { FeatureContext } from '../../core/feature/feature.js';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
-import { type LocalService, localServicesKind } from '../../records/local-services.js';
+import { type LocalService, localServicesKind } from '../common/local-services-record.js';
 import { endingOfUnit } from '@starling/telemetry/machine/endings';
 import { ifUnread } from '@starling/telemetry/machine/errors';
 import { scanIntervalMs } from '@starling/telemetry/machine/machine';

@@ -1,7 +1,7 @@
 import type { EngineEvent } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
 import { type Need, parseSubject, subjectId } from '../../core/causes/subject.js';
-import { healthyReport, serviceReportsKind } from '../../records/service-reports.js';
+import { healthyReport, serviceReportsKind } from '../common/service-reports.js';
 import { dependencyGraph } from './graph.js';
 import { incoming, listen, outgoing, type Socket, Town } from './town.fixture.js';
 

@@ -6,7 +6,7 @@ import { noteRead } from '@starling/telemetry/records/blind-spots';
 import { ownNamespace } from '@starling/telemetry/machine/connections';
 import { scanIntervalMs } from '@starling/telemetry/machine/machine';
 import { servedPortsKind } from '../../records/served-ports.js';
-import { serviceReportsKind } from '../../records/service-reports.js';
+import { serviceReportsKind } from '../common/service-reports.js';
 import { containerLinksKind } from './containers/links.js';
 import type { Edge } from './edges.js';
 import type { HostEnds } from './host-ends.js';

@@ -7,7 +7,7 @@ import type { FinderView } from '../../core/findings/finder.js';
 import { goodQuality } from '../../core/verdicts/quality.js';
 import type { Place } from '../../core/verdicts/verdict.js';
 import type { AgreedEntrance } from '../../records/entrances/agreed.js';
-import { reachedPortsKind } from '../../records/entrances/reached-ports.js';
+import { reachedPortsKind } from './reached-ports.js';
 import { tagOf } from '../../records/served-ports.js';
 import { isAbsent, isLossProven, sideOf } from '../../records/side.js';
 

@@ -4,7 +4,7 @@ import type { NodeId } from '@starling/gossip/format';
 import { subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
 import { quietIf } from '../../core/findings/quiet.js';
-import { type ReachedPort, reachedPortsKind } from '../../records/entrances/reached-ports.js';
+import { type ReachedPort, reachedPortsKind } from './reached-ports.js';
 import { entrancesKind, type UnwatchedReason } from '../../records/entrances/record.js';
 import { tagOf } from '../../records/served-ports.js';
 

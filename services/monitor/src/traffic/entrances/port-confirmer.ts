@@ -19,7 +19,7 @@ import { kindOf } from '../../core/findings/finding-kinds.js';
 import { type State, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { isLoopback } from '@starling/telemetry/machine/connections';
 import { isUnreached, type ProbeOutcome } from '../../platform/probes/outcomes.js';
-import { maxReachedPorts, reachedPortsKind } from '../../records/entrances/reached-ports.js';
+import { maxReachedPorts, reachedPortsKind } from './reached-ports.js';
 import { entrancesKind, hostScope, isFailing } from '../../records/entrances/record.js';
 import { tagOf } from '../../records/served-ports.js';
 import { entranceIntervalMs } from './entrance-checks.js';

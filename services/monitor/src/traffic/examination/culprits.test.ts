@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { graphOf } from '../../core/causes/graph.fixture.js';
 import type { FinderView } from '../../core/findings/finder.js';
-import { healthyReport, type ServiceReport, serviceReportsKind } from '../../records/service-reports.js';
+import { healthyReport, type ServiceReport, serviceReportsKind } from '../common/service-reports.js';
 import { CulpritSearch } from './culprits.js';
 
 const holdAt = (port: number) => [{ port, longestMs: 9_000, sinceMs: 0, isStuck: false }];

@@ -14,7 +14,7 @@ import {
   serviceReportsKind,
   unixPort,
   type Wait,
-} from '../../records/service-reports.js';
+} from '../common/service-reports.js';
 import {
   calledServers,
   edgesOf,

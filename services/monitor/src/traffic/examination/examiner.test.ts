@@ -4,7 +4,7 @@ import { Graph } from '../../core/causes/graph.js';
 import { subjectId } from '../../core/causes/subject.js';
 import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';
 import { servedPortsKind } from '../../records/served-ports.js';
-import { reportLimits, type ServiceReport, serviceReportsKind } from '../../records/service-reports.js';
+import { reportLimits, type ServiceReport, serviceReportsKind } from '../common/service-reports.js';
 import { Examiner } from './examiner.js';
 import { LogJudge, maxLogBytes } from './log-judge.js';
 import { maxSubjects } from './services.js';

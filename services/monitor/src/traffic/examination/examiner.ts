@@ -7,7 +7,7 @@ import { parseSubject, type SubjectId, subjectId } from '../../core/causes/subje
 import type { Needs } from '../../core/feature/needs.js';
 import { kindOf } from '../../core/findings/finding-kinds.js';
 import { podEdgesKind } from '../../records/kubernetes/pod-edges.js';
-import { localServicesKind } from '../../records/local-services.js';
+import { localServicesKind } from '../common/local-services-record.js';
 import { ifUnread } from '@starling/telemetry/machine/errors';
 import { scanIntervalMs } from '@starling/telemetry/machine/machine';
 import {
@@ -17,7 +17,7 @@ import {
   workloadUnitOf,
 } from '@starling/telemetry/machine/unit-names';
 import { servedPortsKind } from '../../records/served-ports.js';
-import { hasSignOfFault, reportLimits, type ServiceReport, serviceReportsKind } from '../../records/service-reports.js';
+import { hasSignOfFault, reportLimits, type ServiceReport, serviceReportsKind } from '../common/service-reports.js';
 import type { LogJudge } from './log-judge.js';
 import { type LogReport, reportOnLog } from './log-report.js';
 import { listOtherServices } from './other-services.js';

@@ -7,9 +7,9 @@ import { parseSubject, type SubjectId, subjectId } from '../../core/causes/subje
 import { completeFinding, type FinderView, type FindingDraft } from '../../core/findings/finder.js';
 import { kindOf } from '../../core/findings/finding-kinds.js';
 import { nodeById } from '@starling/telemetry/members/find-node';
-import { localServicesKind } from '../../records/local-services.js';
+import { localServicesKind } from '../common/local-services-record.js';
 import { serviceNameOf } from '@starling/telemetry/machine/unit-names';
-import { hasSignOfFault, serviceReportsKind } from '../../records/service-reports.js';
+import { hasSignOfFault, serviceReportsKind } from '../common/service-reports.js';
 import { type Culprit, CulpritSearch } from './culprits.js';
 import { describeErrors } from './log-report.js';
 import { withoutHarmlessWaits } from './long-requests.js';

@@ -11,7 +11,7 @@ import { withoutAddresses } from '../../platform/foreign-text.js';
 import { reasonOf } from '@starling/telemetry/machine/errors';
 import { known, type Result, type Unknown, unknown } from '@starling/telemetry/machine/files';
 import type { Machine } from '@starling/telemetry/machine/machine';
-import { type ErrorLine, reportLimits, type ServiceReport } from '../../records/service-reports.js';
+import { type ErrorLine, reportLimits, type ServiceReport } from '../common/service-reports.js';
 import { logMemoryMs } from './log-files.js';
 import {
   byImportance,

@@ -1,5 +1,5 @@
 /** Counts the records of a log by their patterns, and finds the new patterns. Many healthy services log errors all day. */
-import { type ErrorLine, reportLimits } from '../../records/service-reports.js';
+import { type ErrorLine, reportLimits } from '../common/service-reports.js';
 import { fingerprintOf } from './log-fingerprint.js';
 import type { Level } from './log-levels.js';
 import { type Message, messageOf, withFurtherPart } from './log-messages.js';

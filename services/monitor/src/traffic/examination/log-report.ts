@@ -6,7 +6,7 @@ import type { FeatureContext } from '../../core/feature/feature.js';
 import { addressesOf } from '@starling/telemetry/machine/container-names';
 import type { Machine } from '@starling/telemetry/machine/machine';
 import { isContainerUnit, publicUnitName } from '@starling/telemetry/machine/unit-names';
-import { reportLimits, type ServiceReport } from '../../records/service-reports.js';
+import { reportLimits, type ServiceReport } from '../common/service-reports.js';
 import { distinct, type FoundLine, type LogJudge, type RelayedLine, reportedLines } from './log-judge.js';
 import { edgesOf, portsOf, programAt } from './services.js';
 

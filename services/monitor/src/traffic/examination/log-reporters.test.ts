@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { Graph } from '../../core/causes/graph.js';
 import type { FinderView } from '../../core/findings/finder.js';
 import { fact, workloadsKind } from '../../records/kubernetes/workloads-record.js';
-import { podReportsKind } from '../../records/service-reports.js';
+import { podReportsKind } from '../common/service-reports.js';
 import { withPodErrors } from './pods.js';
 
 it('a member outside every cluster cannot put error lines under a workload', () => {

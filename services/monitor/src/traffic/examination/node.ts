@@ -22,7 +22,7 @@ import { logSettings } from '../../platform/foreign-text/settings.js';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
 import { consumerSettings, publishesNames } from '@starling/telemetry/machine/settings';
 import { tagOf } from '../../records/served-ports.js';
-import { serviceReportsKind } from '../../records/service-reports.js';
+import { serviceReportsKind } from '../common/service-reports.js';
 import { dependenciesKind } from '../../records/used-ports.js';
 import { Examiner } from './examiner.js';
 import { withCulprits } from './findings.js';

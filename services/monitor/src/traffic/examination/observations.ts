@@ -12,7 +12,7 @@ import {
   hasSignOfFault,
   type ServiceReport,
   serviceReportsKind,
-} from '../../records/service-reports.js';
+} from '../common/service-reports.js';
 import { podReportsOf } from './pods.js';
 import { isSymptom, nameOfService, reportOf, unitOf } from './services.js';
 import { wordsOfErrors } from './statements.js';

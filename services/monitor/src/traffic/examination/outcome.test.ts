@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
 import { verdictsIn } from '../../core/incidents/outcome.js';
 import type { Verdict } from '../../core/incidents/problem.js';
-import { healthyReport, serviceReportsKind } from '../../records/service-reports.js';
+import { healthyReport, serviceReportsKind } from '../common/service-reports.js';
 
 /** Returns the verdict on a vanished hang of the machine `db`, whose client runs on the machine `app`. */
 function verdictOn(hang: Finding, clientState: string, reports: readonly unknown[] = []): Verdict {

@@ -3,7 +3,7 @@ import { factsOf, type Finding } from '@starling/contract';
 import { nodeById } from '@starling/telemetry/members/find-node';
 import type { Verdict } from '../../core/incidents/problem.js';
 import type { FinderView } from '../../records/finder-view.js';
-import { serviceReportsKind } from '../../records/service-reports.js';
+import { serviceReportsKind } from '../common/service-reports.js';
 
 /**
  * A hang without a failed check is resolved only when its client is no longer stuck. If the client's node is gone, or has

@@ -11,7 +11,7 @@ import { completeFinding, type FinderView, type FindingDraft } from '../../core/
 import { noteBlindSpot, noteRead } from '@starling/telemetry/records/blind-spots';
 import { reportedClusters } from '../../records/kubernetes/reported-clusters.js';
 import { ifUnread } from '@starling/telemetry/machine/errors';
-import { type PodReport, podReportsKind, reportLimits } from '../../records/service-reports.js';
+import { type PodReport, podReportsKind, reportLimits } from '../common/service-reports.js';
 import { LogJudge, reportedLines } from './log-judge.js';
 import { logFilesByWorkload, obstacleToPodLogs, PodLog } from './pod-logs.js';
 import { isSymptom, maxSubjects } from './services.js';

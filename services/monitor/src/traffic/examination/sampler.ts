@@ -17,7 +17,7 @@ import { scanIntervalMs } from '@starling/telemetry/machine/machine';
 import { hasSeparateNetwork } from '@starling/telemetry/machine/network-namespaces';
 import { usersOf } from '@starling/telemetry/machine/processes';
 import { isContainerUnit, workloadUnitOf } from '@starling/telemetry/machine/unit-names';
-import { reportLimits, type UnixClients } from '../../records/service-reports.js';
+import { reportLimits, type UnixClients } from '../common/service-reports.js';
 import { LostConnections } from './lost-connections.js';
 import { Baselines } from './saved-waits.js';
 import { type Call, leavesNamespace, ServerEnds, type ServerEndSample, type Tables } from './server-ends.js';

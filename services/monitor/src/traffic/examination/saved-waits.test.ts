@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { encodePages } from '@starling/telemetry/replicated/handover-payloads';
-import { maxUsualValues } from '../../core/replicated/usual-values.js';
+import { maxUsualValues } from '../common/usual-values.js';
 import { formatState, parseState } from '@starling/telemetry/feature/state';
 import { waitLimits } from './record.js';
 import { Baselines, usualWaitsFile } from './saved-waits.js';

@@ -15,7 +15,7 @@ import {
   serviceReportsKind,
   unixPort,
   type Wait,
-} from '../../records/service-reports.js';
+} from '../common/service-reports.js';
 import { isContainerUnit, serviceNameOf, workloadUnitOf } from '@starling/telemetry/machine/unit-names';
 
 type Records = Pick<FinderView, 'record'>;

@@ -3,7 +3,7 @@ import { formatCount, formatSpan, inState, isServiceName, type Statement, timele
 import type { Graph } from '../../core/causes/graph.js';
 import { parseSubject, type SubjectId } from '../../core/causes/subject.js';
 import type { FinderView } from '../../core/findings/finder.js';
-import type { ErrorLine } from '../../records/service-reports.js';
+import type { ErrorLine } from '../common/service-reports.js';
 import type { Culprit } from './culprits.js';
 import { describeLongest, describeLostServers, nameOfService, reportOf } from './services.js';
 

@@ -1,5 +1,5 @@
 /** Makes the report on one service from what the examiner has read about the service. All functions are pure. */
-import { areUnusual, type Gap, type ServiceReport, type Wait } from '../../records/service-reports.js';
+import { areUnusual, type Gap, type ServiceReport, type Wait } from '../common/service-reports.js';
 import type { LogReport } from './log-report.js';
 import type { Sight } from './sampler.js';
 import type { Connection } from './sockets.js';

@@ -6,7 +6,7 @@
 import type { Scheduler } from '@starling/runtime';
 import type { Result } from '@starling/telemetry/machine/files';
 import type { UnixListener } from '@starling/telemetry/machine/unix-sockets';
-import { type UnixClients, unixPort } from '../../records/service-reports.js';
+import { type UnixClients, unixPort } from '../common/service-reports.js';
 import { Lasting } from './lasting.js';
 import type { Connection } from './sockets.js';
 import type { UsualWaits } from './usual-waits.js';

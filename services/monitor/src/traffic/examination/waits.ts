@@ -3,7 +3,7 @@
  * is compared with its own samples of the last two hours (usual-waits.ts).
  */
 import { groupBy } from '@starling/contract';
-import type { Wait } from '../../records/service-reports.js';
+import type { Wait } from '../common/service-reports.js';
 import type { Connection } from './sockets.js';
 import { type EdgeEnd, edgeKeyOf, type Load, type Reading, UsualWaits } from './usual-waits.js';
 

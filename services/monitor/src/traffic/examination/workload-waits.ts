@@ -2,7 +2,7 @@
 import { dayMs } from '@starling/contract';
 import type { FeatureContext } from '../../core/feature/feature.js';
 import type { Needs } from '../../core/feature/needs.js';
-import { openUsualValues, type UsualValue } from '../../core/replicated/usual-values.js';
+import { openUsualValues, type UsualValue } from '../common/usual-values.js';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { workloadUnitOf } from '@starling/telemetry/machine/unit-names';
 import { podEdgesKind } from '../../records/kubernetes/pod-edges.js';

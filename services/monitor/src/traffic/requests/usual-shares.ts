@@ -4,7 +4,7 @@
  */
 import type { FeatureContext } from '../../core/feature/feature.js';
 import type { Needs } from '../../core/feature/needs.js';
-import { openUsualValues, type UsualValue } from '../../core/replicated/usual-values.js';
+import { openUsualValues, type UsualValue } from '../common/usual-values.js';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { type CountedRequests, requestCountsKind, type RiseShares } from '../../records/request-counts.js';
 

@@ -9,7 +9,7 @@ import type { Machine } from '@starling/telemetry/machine/machine';
 import type { Namespace } from '@starling/telemetry/machine/network-namespaces';
 import { isContainerUnit } from '@starling/telemetry/machine/unit-names';
 import { tagOf } from '../../../records/served-ports.js';
-import { unixPort } from '../../../records/service-reports.js';
+import { unixPort } from '../../common/service-reports.js';
 import type { ServerState } from '../edges.js';
 import type { NamespaceSource, OwnerEdges } from '../namespaces.js';
 import { byUrgency, isFailing, type Use } from '../../../records/used-ports.js';

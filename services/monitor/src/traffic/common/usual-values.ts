@@ -4,10 +4,10 @@
  */
 import { machinesKind } from '../../records/kubernetes/machines-record.js';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import type { FeatureContext } from '../feature/feature.js';
-import type { Needs } from '../feature/needs.js';
+import type { FeatureContext } from '../../core/feature/feature.js';
+import type { Needs } from '../../core/feature/needs.js';
 import type { StateDeclaration } from '@starling/telemetry/feature/state';
-import { confirmedEntries } from './confirmed-entries.js';
+import { confirmedEntries } from '../../core/replicated/confirmed-entries.js';
 import { ofCluster } from '@starling/telemetry/replicated/handover';
 
 export interface UsualValue<Usual> {
