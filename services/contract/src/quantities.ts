@@ -151,3 +151,8 @@ const two = (value: number) => String(value).padStart(2, '0');
 export function formatCount(value: number): string {
   return value.toLocaleString('en-US');
 }
+
+/** Formats the duration of a request, such as `85 ms` or `1.2 s`. */
+export function formatMs(durationMs: number): string {
+  return durationMs < 1_000 ? `${Math.round(durationMs)} ms` : `${(durationMs / 1_000).toFixed(1)} s`;
+}

@@ -2,7 +2,7 @@
  * The record in which the machine of a router publishes the real requests of its sites (PROTOCOL 4.22), and what other
  * features read from it. The record has only counts and declared names: no path, and no address of a visitor.
  */
-import { type CheckInfo, formatCount, groupByEach, printable } from '@starling/contract';
+import { type CheckInfo, formatCount, formatMs, groupByEach, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { maxEntranceNameBytes, maxListedEntrances } from './entrances/record.js';
 import { codecOf, field } from '@starling/telemetry/records/fields';
@@ -247,10 +247,6 @@ export function formatShare(share: number): string {
   if (percent > 0 && percent < 0.01) return 'under 0.01 %';
   if (percent >= 10) return `${share < 1 ? Math.min(99, Math.round(percent)) : 100} %`;
   return `${Number(percent.toPrecision(percent < 1 ? 1 : 2))} %`;
-}
-
-export function formatMs(durationMs: number): string {
-  return durationMs < 1_000 ? `${Math.round(durationMs)} ms` : `${(durationMs / 1_000).toFixed(1)} s`;
 }
 
 export function sumOf<Item>(items: readonly Item[], valueOf: (item: Item) => number): number {

@@ -2,10 +2,10 @@
  * The exceptions from the tracker's principles: a victim stays with its cause for two minutes after its link has ended, and
  * a new cause takes the id of the older incident.
  */
-import { factsOf, type Finding, isPartOfCause } from '@starling/contract';
+import { factsOf, type Finding, incidentLabelOf, isPartOfCause } from '@starling/contract';
 import { isLateness, kindOf } from '../findings/finding-kinds.js';
 import type { Exception } from '../findings/exceptions.js';
-import { incidentLabelOf, type Problem } from './problem.js';
+import type { Problem } from './problem.js';
 
 /** People have got the id of an incident that has lasted this long. */
 const announcedMs = 30_000;

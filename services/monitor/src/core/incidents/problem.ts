@@ -1,5 +1,5 @@
 /** A problem is the life of one finding, from its first evidence to its end. Only the tracker changes a problem. */
-import { type Finding, incidentIdOf, type IncidentInfo } from '@starling/contract';
+import type { Finding, IncidentInfo } from '@starling/contract';
 import type { WithdrawalReason } from '../rules/withdrawals.js';
 import type { Start } from './stopwatch.js';
 
@@ -119,12 +119,4 @@ export function rootOf<Item extends { readonly cause: Item | null }>(problem: It
   let root = problem;
   while (root.cause !== null) root = root.cause;
   return root;
-}
-
-/**
- * Returns the value of the label `incident` for Alertmanager and Prometheus. The label omits the time of an incident's
- * id, since nodes see a start a few seconds apart, and alerts with different labels would not be deduplicated.
- */
-export function incidentLabelOf(causeKey: string): string {
-  return incidentIdOf(causeKey, 0).split('-')[0] ?? '';
 }

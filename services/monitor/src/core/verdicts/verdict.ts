@@ -7,7 +7,7 @@
  *     partial     a minority keeps failing, although the other places have had time to probe again
  *     slow        attempts take many times as long as usual, from a majority of the places
  */
-import { formatMs } from '../../records/request-counts.js';
+import { formatMs } from '@starling/contract';
 import { median } from './attempts.js';
 import { goodQuality, type Quality } from './quality.js';
 

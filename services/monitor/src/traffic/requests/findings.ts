@@ -2,7 +2,7 @@
  * Turns the alarms and the rises (rejection-watch.ts) of all routers into findings. The replicas of a router give one finding
  * for a site. A rise sends no message until the feature `changes` has found a fresh change on the site's path.
  */
-import { formatCount, formatRoundSpan, groupBy, inState, timeless } from '@starling/contract';
+import { formatCount, formatMs, formatRoundSpan, groupBy, inState, timeless } from '@starling/contract';
 import { type GraphPart, type Subject, type SubjectId, subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
 import { quietIf } from '../../core/findings/quiet.js';
@@ -12,7 +12,6 @@ import { isFailing } from '../../records/entrances/record.js';
 import {
   type Alarm,
   countersBySite,
-  formatMs,
   formatShare,
   type PlacedCounter,
   placedCounters,
