@@ -3,7 +3,7 @@ import type { RecordAdvisers } from './core/findings/findings.js';
 import { withKubernetesClusters } from './kubernetes/common/finding-clusters.js';
 import { endOfWorkload } from './kubernetes/workloads/outcome.js';
 import { agreedEntrances } from './records/entrances/agreed.js';
-import { withOwners } from './records/kubernetes/owners.js';
+import { withOwners } from './kubernetes/common/finding-owners.js';
 
 export const recordAdvisers: RecordAdvisers = {
   withOwners,

@@ -6,7 +6,7 @@ import { type Finding, happened, inState, listOf, type Statement, timeless } fro
 import { parseSubject, subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/findings/finder.js';
 import { append } from '../../records/kubernetes/agreement.js';
-import { withOwners } from '../../records/kubernetes/owners.js';
+import { withOwners } from '../common/finding-owners.js';
 import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
 import { reportedMachines } from '../../records/kubernetes/reported-machines.js';
 import { reportedWorkload } from '../../records/kubernetes/reported-clusters.js';

@@ -25,7 +25,7 @@ import { ClusterWatcher } from '../common/cluster-watcher.js';
 import { clusterViewOf } from '../../records/kubernetes/reported-clusters.js';
 import type { WorkloadAccess } from '../../records/kubernetes/workload-types.js';
 import { readAccess, readCronJobFailures, workloadsKind } from '../../records/kubernetes/workloads-record.js';
-import { selectionReports } from '../../records/kubernetes/watched-workloads.js';
+import { selectionReports } from './watched-workloads.js';
 import { noteBlindSpot, noteRead } from '@starling/telemetry/records/blind-spots';
 import { maxReportedCronJobs } from './cron-jobs.js';
 import { workloadFindings, workloadGraph } from './findings.js';

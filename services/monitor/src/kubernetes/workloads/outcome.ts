@@ -4,7 +4,7 @@ import { parseSubject } from '../../core/causes/subject.js';
 import { workloadOf } from '../../core/incidents/outcome.js';
 import type { Verdict } from '../../core/incidents/problem.js';
 import type { FinderView } from '../../records/finder-view.js';
-import { watchOfWorkload } from '../../records/kubernetes/watched-workloads.js';
+import { watchOfWorkload } from './watched-workloads.js';
 
 /** A finding about a workload is not resolved unless the watchers of its cluster would still report the fault. */
 export function endOfWorkload(vanished: Finding, view: FinderView): Verdict | undefined {

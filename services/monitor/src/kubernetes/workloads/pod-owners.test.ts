@@ -6,7 +6,7 @@ import { groupFindings } from '../../core/causes/grouping.js';
 import { kindOf } from '../../core/findings/finding-kinds.js';
 import { type FinderView, finderViewOf, runFinders } from '../../core/findings/finder.js';
 import type { ClusterWarning, WorkloadSnapshot, WorkloadWatch } from '../../platform/kubernetes/cluster.js';
-import { withOwners } from '../../records/kubernetes/owners.js';
+import { withOwners } from '../common/finding-owners.js';
 import { applicationMapOf } from '../../records/kubernetes/pod-edges.js';
 import type { WorkloadPod } from '../../platform/kubernetes/pods.js';
 import { fact, type WorkloadReport, workloadsKind } from '../../records/kubernetes/workloads-record.js';

@@ -1,8 +1,13 @@
 /** Tells whether the watchers of a cluster would still report a fault of a workload or a Service. */
-import type { FinderView } from '../finder-view.js';
+import type { FinderView } from '../../records/finder-view.js';
 import { namespaceFilter } from '../../platform/kubernetes/selection.js';
-import { type ReportedCluster, reportedClusters } from './reported-clusters.js';
-import { readNamespaceLists, reportOf, type WorkloadReport, workloadsKind } from './workloads-record.js';
+import { type ReportedCluster, reportedClusters } from '../../records/kubernetes/reported-clusters.js';
+import {
+  readNamespaceLists,
+  reportOf,
+  type WorkloadReport,
+  workloadsKind,
+} from '../../records/kubernetes/workloads-record.js';
 
 type View = Pick<FinderView, 'nodes' | 'record' | 'asOf' | 'isReached'>;
 

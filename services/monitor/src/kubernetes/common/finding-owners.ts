@@ -1,7 +1,7 @@
 /** Works out which namespace and workload a finding concerns. Routes, silences, Prometheus and the web UI select by them. */
 import { factsOf, type Finding, type Owner, printable } from '@starling/contract';
-import type { FinderView } from '../finder-view.js';
-import { type AgreedEntrance, agreedEntrances } from '../entrances/agreed.js';
+import type { FinderView } from '../../records/finder-view.js';
+import { type AgreedEntrance, agreedEntrances } from '../../records/entrances/agreed.js';
 import { serviceOfHost } from '../../platform/kubernetes/selection.js';
 import {
   clusterViewOf,
@@ -9,7 +9,7 @@ import {
   reportedClusters,
   reportedService,
   reportedState,
-} from './reported-clusters.js';
+} from '../../records/kubernetes/reported-clusters.js';
 
 /** A dead ingress controller concerns every namespace with an entrance. */
 const maxOwners = 200;
