@@ -13,6 +13,15 @@ const coreFeatures = ['core/rules', 'core/policy', 'core/causes', 'core/incident
 /** An entrance is probed as a check, so these two features use each other. */
 const probingFeatures = ['traffic/checks', 'traffic/entrances'];
 
+const files = readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter((file) =>
+  /(?<!\.test|\.fixture)\.ts$/.test(file),
+);
+const imports = files.flatMap((importer) =>
+  [...readFileSync(join(sources, importer), 'utf8').matchAll(/\b(?:from |import ?\(?)'(\.[^']+)'/g)].map(
+    ([, specifier = '']) => ({ importer, imported: join(dirname(importer), specifier) }),
+  ),
+);
+
 const folderOf = (file: string): string => (file.includes('/') ? (file.split('/')[0] ?? '') : '');
 const featureOf = (file: string): string => file.split('/').slice(0, 2).join('/');
 
@@ -60,18 +69,68 @@ it('the features have no other folders than the six areas and the three shared f
 });
 
 it('no file of the features imports upwards or sideways, not even a type', () => {
-  const files = readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter((file) =>
-    /(?<!\.test|\.fixture)\.ts$/.test(file),
-  );
-  const imports = files.flatMap((importer) =>
-    [...readFileSync(join(sources, importer), 'utf8').matchAll(/\b(?:from |import ?\(?)'(\.[^']+)'/g)].map(
-      ([, specifier = '']) => ({ importer, imported: join(dirname(importer), specifier) }),
-    ),
-  );
   const violations = imports.flatMap(({ importer, imported }) => {
     const rule = brokenRuleOf(importer, imported);
     return rule === null ? [] : `${importer} ${rule}: ${imported}`;
   });
   expect(imports.length).toBeGreaterThan(1_000);
   expect(violations, 'Move the shared thing down, or pass it in node-features.ts').toEqual([]);
+});
+
+/** Returns the areas, and the core, that import a file of `records/` directly or through other such files. */
+function readersOf(record: string, visited = new Set([record])): string[] {
+  const importers = imports.filter(({ imported }) => imported === record.replace(/\.ts$/, '.js'));
+  return importers.flatMap(({ importer }) => {
+    const folder = folderOf(importer);
+    if (folder !== 'records') return folder === 'core' || areas.includes(folder) ? folder : [];
+    return visited.has(importer) ? [] : readersOf(importer, visited.add(importer));
+  });
+}
+
+it('a record that only one area reads lies in that area', () => {
+  const records = files.filter((file) => folderOf(file) === 'records');
+  const unshared = records.filter((record) => new Set(readersOf(record)).size < 2);
+  expect(records).toContain('records/stalls.ts');
+  expect(unshared, 'Move the file to its feature, or to the folder `common` of its area').toEqual([]);
+});
+
+it('the core imports no other records of features than the listed ones', () => {
+  const found = imports
+    .filter(({ importer, imported }) => folderOf(importer) === 'core' && folderOf(imported) === 'records')
+    // The view of the finders is only a type, and knows no kind of record.
+    .filter(({ imported }) => imported !== 'records/finder-view.js')
+    .map(({ importer, imported }) => `${importer} ${imported}`);
+  const allowed = [
+    // These two records correct the state of a node in the view itself, before any finder gets that view.
+    'core/findings/finder.ts records/expired-certificates.js',
+    'core/findings/finder.ts records/stalls.js',
+    // One file reads the sentences that earlier releases have stored (own-texts.test.ts).
+    'core/causes/leads.ts records/earlier-texts.js',
+    'core/rules/condition-monitor.ts records/earlier-texts.js',
+    'core/rules/findings.ts records/earlier-texts.js',
+    // The policy is one document for all features, and its routes are checked against the receivers that nodes have.
+    'core/policy/doubts.ts records/notification-records.js',
+    'core/policy/findings.ts records/notification-records.js',
+    'core/policy/sections/routes.ts records/notification-records.js',
+    // An entrance is probed as a check of the policy, and two areas need to know which nodes have consented to that.
+    'core/policy/check-definition.ts records/entrances/agreed.js',
+    'core/policy/outside-probers.ts records/entrances/agreed.js',
+    'core/policy/outside-probers.ts records/kubernetes/workloads-record.js',
+  ];
+  expect(found.sort(), 'Give the kind of finding an `endOf`, or pass a function in record-advisers.ts').toEqual(
+    allowed.sort(),
+  );
+});
+
+it('in the core, only the ranking of causes compares the kind of a finding with a name', () => {
+  const comparison = /\bcause(?: [!=]== |\.startsWith\()'|\.test\((?:\w+\.)?cause\)/;
+  const comparing = files.filter(
+    (file) => folderOf(file) === 'core' && comparison.test(readFileSync(join(sources, file), 'utf8')),
+  );
+  expect(comparing.sort(), 'Add a trait to `FindingKind`').toEqual([
+    'core/causes/broad-faults.ts',
+    'core/causes/evidence.ts',
+    'core/causes/fault.ts',
+    'core/causes/objections.ts',
+  ]);
 });
