@@ -9,7 +9,6 @@ import { type JournalEntry, journalKind } from '../../services/monitor/src/past/
 import type { WayBack } from '../../services/monitor/src/past/changes/way-back-words.js';
 import { wayBackOf } from '../../services/monitor/src/past/changes/way-back.js';
 import type { ClusterWorkload } from '../../services/monitor/src/platform/kubernetes/cluster.js';
-import { keyOf } from '../../services/monitor/src/records/kubernetes/reports.js';
 import { type WorkloadReport, workloadsKind } from '../../services/monitor/src/records/kubernetes/workloads-record.js';
 
 export type { PlacedChange, WayBack };
@@ -53,7 +52,7 @@ export class WorkloadWatcher {
   see(workload: ClusterWorkload, nowMs: number): void {
     const { workload: before = workload, atMs = nowMs } = this.#previous ?? {};
     for (const report of this.#declared.ofWorkload(before, workload, atMs, nowMs))
-      this.#reports.set(keyOf(report), report);
+      this.#reports.set(workloadsKind.keyOf(report), report);
     this.#revisions.update([workload], atMs, nowMs);
     this.#previous = { workload, atMs: nowMs };
   }

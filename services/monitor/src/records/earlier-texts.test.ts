@@ -46,9 +46,11 @@ it.each([
     isStarting: false,
     reports: [vote],
   }));
-  expect(agreeOnReports(members, (unixMs) => unixMs <= 0).reports.map((report) => podFactsOf(report).obstacle)).toEqual(
-    [obstacle],
-  );
+  expect(
+    agreeOnReports(workloadsKind, members, (unixMs) => unixMs <= 0).reports.map(
+      (report) => podFactsOf(report).obstacle,
+    ),
+  ).toEqual([obstacle]);
 });
 
 it('the faults of a port come from its facts, or from the text of release 0.6.0', () => {

@@ -9,13 +9,7 @@ import type { FeatureContext } from '../../core/feature/feature.js';
 import { agreeOnReports, membersByScope, watcherCount } from '../../records/kubernetes/agreement.js';
 import { lastKnownMark } from '../../records/kubernetes/report-texts.js';
 import type { Cluster, OpenCluster } from '../../platform/kubernetes/cluster.js';
-import {
-  keyOf,
-  namingStates,
-  type Report,
-  type WatcherKind,
-  type WatcherRecord,
-} from '../../records/kubernetes/reports.js';
+import type { Report, WatcherKind, WatcherRecord } from '../../records/kubernetes/reports.js';
 
 export type LabelledNode = Pick<NodeStatus, 'id' | 'state' | 'labels' | 'ageSeconds'>;
 
@@ -161,12 +155,12 @@ export class ClusterWatcher<Value extends WatcherRecord, State extends string> {
       this.#logError(error as Error),
     );
     const voters = membersByScope(kind, members, { record: (wanted, id) => network.record(wanted, id) }).get(scope);
-    const agreed = agreeOnReports(voters ?? [], (unixMs) => unixMs <= clock.now().wallMs).reports;
+    const agreed = agreeOnReports(kind, voters ?? [], (unixMs) => unixMs <= clock.now().wallMs).reports;
     const result = (await this.#reporter?.report({ members, nodes, previous: this.#reports, agreed })) ?? null;
     this.#isUrgent = result?.isUrgent === true;
     if (result === null) {
       this.#expiry ??= scheduler.after(maxOutageMs, () => (this.#reports = []));
-      return this.#publish(lastKnown(this.#reports));
+      return this.#publish(lastKnown(this.#reports, kind.namingStates));
     }
     this.#expiry?.cancel();
     this.#expiry = null;
@@ -202,7 +196,10 @@ export class ClusterWatcher<Value extends WatcherRecord, State extends string> {
     const record = this.#options.recordOf(common, reports);
     if (this.#isStopped) return;
     const overdue = kind.reportsOf(record).filter(({ isOverdue }) => isOverdue);
-    this.#context.publish(kind, record, { faults: overdue.map(keyOf), isUrgent: this.#isUrgent && reports.length > 0 });
+    this.#context.publish(kind, record, {
+      faults: overdue.map(kind.keyOf),
+      isUrgent: this.#isUrgent && reports.length > 0,
+    });
   }
 }
 
@@ -210,7 +207,10 @@ export class ClusterWatcher<Value extends WatcherRecord, State extends string> {
  * Returns the problems that were being reported when the Kubernetes API became unreachable, with "(last known)" after
  * their reasons. Without these reports, an API outage would look as if all problems were resolved.
  */
-function lastKnown<State extends string>(reports: readonly Report<State>[]): Report<State>[] {
+function lastKnown<State extends string>(
+  reports: readonly Report<State>[],
+  namingStates: ReadonlySet<State>,
+): Report<State>[] {
   return reports
     .filter(({ isOverdue }) => isOverdue)
     .map((report) => (namingStates.has(report.state) ? report : { ...report, reason: report.reason + lastKnownMark }));

@@ -4,9 +4,8 @@
 import type { ClusterMachine, ClusterPod, ClusterSnapshot } from '../../platform/kubernetes/cluster.js';
 import type { Diagnosis } from './inquiries.js';
 import { badConditionsOf } from './node-conditions.js';
-import type { MachineReport } from '../../records/kubernetes/machines-record.js';
+import { type MachineReport, machinesKind } from '../../records/kubernetes/machines-record.js';
 import { unreachablePods } from '../../records/kubernetes/report-texts.js';
-import { keyOf } from '../../records/kubernetes/reports.js';
 import type { LabelledNode } from '../common/cluster-watcher.js';
 
 export interface ReportInput {
@@ -47,17 +46,17 @@ const noPod = 'the DaemonSet has created no pod; its events say why';
 export function reportMachines(input: ReportInput): MachineReport[] {
   const { nodes, deleted, previous, diagnoses, nowMs, monotonicMs, graceMs } = input;
   const running = machinesWithNode(nodes);
-  const wasOverdue = new Set(previous.filter(({ isOverdue }) => isOverdue).map(keyOf));
+  const wasOverdue = new Set(previous.filter(({ isOverdue }) => isOverdue).map(machinesKind.keyOf));
   const isLate = (problem: Problem, sinceMs: number): boolean => {
     if (['removed', 'evicted', 'cordoned', 'uncordoned'].includes(problem.state)) return false;
-    if (wasOverdue.has(keyOf(problem))) return true;
+    if (wasOverdue.has(machinesKind.keyOf(problem))) return true;
     if (problem.state !== 'no-node') return nowMs - sinceMs >= graceMs * runningShare;
     const diagnosis = diagnoses.get(problem.name);
     const certificateWaitMs = diagnosis?.kind === 'certificate' ? monotonicMs - diagnosis.sinceMs : 0;
     return nowMs - sinceMs >= graceMs || certificateWaitMs >= graceMs * runningShare;
   };
   const latestFirst = [...previous].sort((a, b) => b.sinceMs - a.sinceMs);
-  const began = new Map(latestFirst.map((report) => [keyOf(report), report.sinceMs]));
+  const began = new Map(latestFirst.map((report) => [machinesKind.keyOf(report), report.sinceMs]));
   const problems: Problem[] = [
     ...[...deleted].map((name): Problem => ({ name, state: 'removed', reason: '' })),
     ...problemsOf(input, running),
@@ -65,7 +64,7 @@ export function reportMachines(input: ReportInput): MachineReport[] {
     ...cordonsOf(input),
   ];
   const reports = problems.map((problem) => {
-    const sinceMs = began.get(keyOf(problem)) ?? problem.sinceMs ?? Math.round(nowMs);
+    const sinceMs = began.get(machinesKind.keyOf(problem)) ?? problem.sinceMs ?? Math.round(nowMs);
     const isOverdue = isLate(problem, sinceMs);
     // Kubernetes needs most of a minute to notice a dead machine. Until the grace period is over, do not tell the user
     // that Kubernetes reports the machine's pod as ready.

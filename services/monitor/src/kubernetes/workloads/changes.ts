@@ -4,13 +4,13 @@
  */
 import { groupBy } from '@starling/contract';
 import type { ApplicationMap } from '../../records/kubernetes/pod-edges.js';
-import { keyOf } from '../../records/kubernetes/reports.js';
 import {
   isChangeDetail,
   isEvent,
   isOfRevision,
   isScaling,
   type WorkloadReport,
+  workloadsKind,
 } from '../../records/kubernetes/workloads-record.js';
 
 export const changeLimits = {
@@ -32,6 +32,8 @@ export const changeLimits = {
   /** The reports about former revisions, of which two describe one revision. */
   revisions: 400,
 } as const;
+
+const { keyOf } = workloadsKind;
 
 /** A report that is dated further ahead would never be replaced. */
 const clockToleranceMs = 60_000;

@@ -10,7 +10,6 @@ import { currentViewOf } from '../../core/findings/finder.js';
 import { confirmedEntries } from '../../core/replicated/confirmed-entries.js';
 import { ofCluster } from '@starling/telemetry/replicated/handover';
 import { decodeStored, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import { keyOf } from '../../records/kubernetes/reports.js';
 import { reportedClusters } from '../../records/kubernetes/reported-clusters.js';
 import { type WorkloadReport, workloadsKind } from '../../records/kubernetes/workloads-record.js';
 import { ChangeLog } from './changes.js';
@@ -59,7 +58,8 @@ export async function openChangeLog(context: FeatureContext & Needs<'handOver'>,
   const adopt = (copies: readonly ClusterChanges[]): void => {
     const lists = copies.filter((copy) => copy.scope === scope).map(({ reports }) => reports);
     // The facts become the command of a way back, so two copies must agree on the facts too.
-    const claimOf = (report: WorkloadReport): string => JSON.stringify([keyOf(report), report.reason, report.facts]);
+    const claimOf = (report: WorkloadReport): string =>
+      JSON.stringify([workloadsKind.keyOf(report), report.reason, report.facts]);
     const confirmed = confirmedEntries(lists, claimOf, ({ sinceMs }) => sinceMs);
     log.inherit(confirmed, clock.now().wallMs);
   };

@@ -12,7 +12,6 @@ import type { ApplicationMap } from '../../records/kubernetes/pod-edges.js';
 import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
 import type { PodState, WorkloadPod } from '../../platform/kubernetes/pods.js';
 import { imageNameOf, maxReasonBytes, obstacleTexts } from '../../records/kubernetes/report-texts.js';
-import { keyOf } from '../../records/kubernetes/reports.js';
 import type { Reporter, WatchRound } from '../common/cluster-watcher.js';
 import type { BlockedMachine, ClusterState, WorkloadProblem } from '../../records/kubernetes/workload-types.js';
 import {
@@ -21,6 +20,7 @@ import {
   readCronJobFailures,
   reportOf,
   type WorkloadReport,
+  workloadsKind,
   type WorkloadState,
 } from '../../records/kubernetes/workloads-record.js';
 import { SustainedSet } from '../../platform/sustained.js';
@@ -208,7 +208,7 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
       ...changes.furtherDetails,
     ];
     return {
-      reports: [...new Map(all.map((report) => [keyOf(report), report])).values()],
+      reports: [...new Map(all.map((report) => [workloadsKind.keyOf(report), report])).values()],
       isUrgent: hasUrgentNews(all, previous),
     };
   }

@@ -290,7 +290,9 @@ it('one of three watchers cannot move the start of a problem', () => {
     isStarting: false,
     reports: [fact('shop/web', 'died', '', sinceMs)],
   }));
-  expect(agreeOnReports(members, (unixMs) => unixMs <= 2_000).reports).toMatchObject([{ sinceMs: 1_000 }]);
+  expect(agreeOnReports(workloadsKind, members, (unixMs) => unixMs <= 2_000).reports).toMatchObject([
+    { sinceMs: 1_000 },
+  ]);
 });
 
 it('a wrong image stays the fault of its workload while the API server is away', () => {

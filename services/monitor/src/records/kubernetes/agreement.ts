@@ -5,7 +5,7 @@
 import type { NodeStatus } from '@starling/contract';
 import { splitReason } from '../earlier-texts.js';
 import type { FinderView } from '../finder-view.js';
-import { keyOf, type Report, type WatcherKind, type WatcherRecord } from './reports.js';
+import type { Report, ReportIdentity, WatcherKind, WatcherRecord } from './reports.js';
 
 export interface ScopeMember<State extends string> {
   readonly node: Pick<NodeStatus, 'id' | 'state' | 'ageSeconds' | 'clockOffsetSeconds'>;
@@ -47,6 +47,7 @@ export function append<Value>(groups: Map<string, Value[]>, key: string, value: 
 
 /** Returns the reports on which the API-watching nodes agree. `members` are the nodes of one DaemonSet. */
 export function agreeOnReports<State extends string>(
+  { keyOf }: ReportIdentity<State>,
   members: readonly ScopeMember<State>[],
   isReached: FinderView['isReached'],
 ): AgreedReports<State> {
@@ -63,7 +64,8 @@ export function agreeOnReports<State extends string>(
   const quorum = elected.length >= 2 ? 2 : 1;
   const votesByKey = new Map<string, [Report<State>, ...Report<State>[]]>();
   for (const voter of [...elected, ...departed])
-    for (const [key, vote] of votesOf(voter, isReached)) votesByKey.set(key, [vote, ...(votesByKey.get(key) ?? [])]);
+    for (const [key, vote] of votesOf(voter, keyOf, isReached))
+      votesByKey.set(key, [vote, ...(votesByKey.get(key) ?? [])]);
   const agreed = [...votesByKey.values()].filter((votes) => votes.length >= quorum);
   return { reports: agreed.map((votes) => mergeVotes(votes, quorum)), isConfirmed: quorum === 2 };
 }
@@ -88,6 +90,7 @@ function lowestIds<Member extends ScopeMember<string>>(members: readonly Member[
  */
 function votesOf<State extends string>(
   { node, reports }: ScopeMember<State>,
+  keyOf: ReportIdentity<State>['keyOf'],
   isReached: FinderView['isReached'],
 ): ReadonlyMap<string, Report<State>> {
   const allowedLeadMs = 1_000 * (node.clockOffsetSeconds ?? 0) + clockToleranceMs;

@@ -7,6 +7,7 @@ import {
   maxReports,
   type Report,
   reportField,
+  reportIdentity,
   scopeField,
   type WatcherKind,
   type WatcherRecord,
@@ -89,5 +90,6 @@ export const machinesKind: WatcherKind<MachinesRecord, MachineState> = {
   encode,
   decode,
   showsFault: ({ machines }) => machines.some(({ state, isOverdue }) => isOverdue || state === 'no-node'),
+  ...reportIdentity<MachineState>(['condition']),
   reportsOf: ({ machines }) => machines,
 };

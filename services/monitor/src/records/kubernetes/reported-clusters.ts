@@ -21,7 +21,7 @@ type View = Pick<FinderView, 'nodes' | 'record' | 'asOf' | 'isReached'>;
 /** Returns the Kubernetes clusters whose nodes are set to watch workloads. */
 export const reportedClusters = derived((view: View): readonly ReportedCluster[] => {
   return [...membersByScope(workloadsKind, view.nodes, view)].map(([scope, members]): ReportedCluster => {
-    const { reports, isConfirmed } = agreeOnReports(members, view.isReached);
+    const { reports, isConfirmed } = agreeOnReports(workloadsKind, members, view.isReached);
     // A lying node could claim to be the only node of another cluster, so a lone watcher counts only in its own cluster.
     const isTrusted = isConfirmed || view.record(workloadsKind, view.asOf.node)?.scope === scope;
     const alive = members.filter(({ node }) => node.state === 'alive');

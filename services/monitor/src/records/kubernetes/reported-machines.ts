@@ -20,7 +20,7 @@ export const reportedMachines = derived((view: FinderView): readonly ReportedMac
   const scopeOf = (id: string): string | undefined => view.record(machinesKind, id)?.scope;
   let nodesByMachine: ReadonlyMap<string | undefined, readonly NodeStatus[]> | undefined;
   return [...membersByScope(machinesKind, view.nodes, view)].flatMap(([scope, members]) => {
-    const { reports, isConfirmed } = agreeOnReports(members, view.isReached);
+    const { reports, isConfirmed } = agreeOnReports(machinesKind, members, view.isReached);
     const scopeSize = members.filter(({ node }) => node.state === 'alive').length;
     // A malicious node could claim to be in a Kubernetes cluster that does not exist, and report false problems from
     // there. So trust a report only if a second node confirms it, or if it comes from this node's own cluster.

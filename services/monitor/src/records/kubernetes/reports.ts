@@ -27,31 +27,29 @@ export interface WatcherRecord {
   readonly isStarting?: true;
 }
 
-export interface WatcherKind<Value extends WatcherRecord, State extends string> extends RecordKind<Value> {
+/** Tells which reports of different watchers or rounds say the same thing. */
+export interface ReportIdentity<State extends string> {
+  /** In these states, the reason is a name that is part of the report's identity, such as the type of a Node condition. */
+  readonly namingStates: ReadonlySet<State>;
+  /** Returns a key that is equal for all reports of the same problem. */
+  readonly keyOf: (report: Pick<Report<State>, 'name' | 'state' | 'reason'>) => string;
+}
+
+export interface WatcherKind<Value extends WatcherRecord, State extends string>
+  extends RecordKind<Value>, ReportIdentity<State> {
   reportsOf(record: Value): readonly Report<State>[];
 }
 
 export const scopeField = field.text(32);
 export const maxRecordBytes = 6_000;
 export const maxReports = 255;
-/** In these states, the reason is a name that is part of the report's identity, such as the type of a Node condition. */
-export const namingStates: ReadonlySet<string> = new Set([
-  'condition',
-  'placed',
-  'serves',
-  'leads',
-  'checked',
-  'detail',
-  'labelled',
-  'awaited',
-  'changed',
-  'ran',
-  'replaced',
-]);
 
-/** Returns a key that is equal for all reports of the same problem. */
-export function keyOf({ name, state, reason }: Pick<Report, 'name' | 'state' | 'reason'>): string {
-  return JSON.stringify([state, name, namingStates.has(state) ? reason : '']);
+export function reportIdentity<State extends string>(states: readonly State[]): ReportIdentity<State> {
+  const namingStates = new Set(states);
+  return {
+    namingStates,
+    keyOf: ({ name, state, reason }) => JSON.stringify([state, name, namingStates.has(state) ? reason : '']),
+  };
 }
 
 export function reportField<State extends string>(states: readonly State[]): Field<Omit<Report<State>, 'facts'>> {

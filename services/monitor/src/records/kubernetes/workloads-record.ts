@@ -15,6 +15,7 @@ import {
   maxReports,
   type Report,
   reportField,
+  reportIdentity,
   scopeField,
   type WatcherKind,
   type WatcherRecord,
@@ -104,6 +105,19 @@ export function fact(name: string, state: WorkloadState, reason = '', sinceMs = 
   return { name, state, isOverdue: false, sinceMs, reason };
 }
 
+const namingStates: readonly WorkloadState[] = [
+  'placed',
+  'serves',
+  'leads',
+  'checked',
+  'detail',
+  'labelled',
+  'awaited',
+  'changed',
+  'ran',
+  'replaced',
+];
+
 export interface WorkloadsRecord extends WatcherRecord {
   /** Whether dead workloads and pods that cannot start cause notifications. */
   readonly isNotifying: boolean;
@@ -188,6 +202,7 @@ export const workloadsKind: WatcherKind<WorkloadsRecord, WorkloadState> = {
   maxBytes: maxRecordBytes,
   showsFault: ({ reports }) =>
     reports.some(({ state }) => state === 'died' || state === 'blocked' || state === 'unserved'),
+  ...reportIdentity(namingStates),
   reportsOf: ({ reports }) => reports,
 };
 
