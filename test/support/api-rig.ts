@@ -13,6 +13,8 @@ import { FakeCore } from './fake-core.js';
 import { sendRequest } from './http-response.js';
 import { findingsOfView } from './network-view.js';
 import type { Api, ApiOptions } from '../../services/node/src/api/api-types.js';
+import { recordKinds } from '@starling/monitor/record-kind-list';
+import { monitorHandlers } from '../../services/node/src/monitor/handlers.js';
 
 export const host = '127.0.0.1';
 /** The answering node. */
@@ -51,11 +53,13 @@ export class ApiRig {
 
   /** Starts the API, by default with mutual TLS. */
   async open(changes: Partial<ApiOptions> = {}): Promise<void> {
+    const findings = findingsOfView(this.view);
     const api = await startApi({
       view: this.view,
       dismiss: () => undefined,
       onViewed: () => undefined,
-      findings: findingsOfView(this.view),
+      findings,
+      monitorHandlers: monitorHandlers(findings, clock),
       handlers: {
         testNotifications: () => ({ asOf: this.view.asOf(), sinks: [{ name: 'webhook example.org', error: null }] }),
       },
@@ -146,6 +150,7 @@ function createView(): NetworkState {
   const view = new NetworkState({
     self: selfId,
     name: 'here',
+    kinds: recordKinds,
     clock,
     sampleIntervalMs: () => 1_000,
     bundlesOf: (id) => core.bundlesOf(id),

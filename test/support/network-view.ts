@@ -4,6 +4,7 @@ import type { EngineEvent, NodeId } from '@starling/gossip';
 import { statusFinders } from '@starling/monitor/status-findings';
 import { FakeCore } from './fake-core.js';
 import { NetworkState, type NetworkStateOptions } from '../../services/node/src/view/network-state.js';
+import { recordKinds } from '@starling/monitor/record-kind-list';
 
 export const self: NodeId = 'aa'.repeat(32);
 export const other: NodeId = 'bb'.repeat(32);
@@ -15,6 +16,7 @@ export function createView(options: Partial<NetworkStateOptions> = {}) {
   const view = new NetworkState({
     self,
     name: 'here',
+    kinds: recordKinds,
     clock: { now: () => ({ ...now }) },
     sampleIntervalMs: () => 1_500,
     bundlesOf: (id) => core.bundlesOf(id),

@@ -50,9 +50,10 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
     else context.log.warn(`The node runs, but cannot save its incarnation: ${error.message}`);
   });
   try {
-    const mode = settings.isTelemetryOnly ? telemetryOnlyMode : (await import('./monitor.js')).monitorMode;
+    const monitor = settings.isTelemetryOnly ? null : await import('./monitor.js');
     const clock = systemClock;
     const kubernetesApi = await openKubernetesApi(settings);
+    const mode = (await monitor?.openMonitorMode(version, kubernetesApi)) ?? telemetryOnlyMode;
     const scheduler = systemScheduler;
     const { hostRoot, ownAddress } = settings.telemetry;
     const host = ownAddress === null ? openSystemHost() : withOwnAddress(openSystemHost(), ownAddress);
@@ -64,7 +65,6 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
       clock,
       scheduler,
       machine: openMachine({ host, root: hostRoot, clock, scheduler }),
-      ...mode.openClients(version),
       random: createRandom(),
       storage: (file) => new StateFile({ ...file, dataDir: settings.dataDir, log: context.log }),
       blockStorage: blockFilesIn(settings.dataDir),
@@ -102,7 +102,7 @@ async function startParts(base: NodeBase, mode: NodeMode, unsaved: UnsavedFiles,
   const { settings, identity, version, clock, platform, log } = base;
   // A mistake in the seeds ends the start before the node waits for its certificate.
   readSeeds(settings);
-  const endpoint = new MetricsEndpoint(base);
+  const endpoint = new MetricsEndpoint(base, mode.kinds);
   const metricsPort = await endpoint.open();
   onStop(() => metricsPort.close());
 
@@ -120,6 +120,7 @@ async function startParts(base: NodeBase, mode: NodeMode, unsaved: UnsavedFiles,
   let runningMode: RunningMode | null = null;
   let isCatchingUp = false;
   const { member, view, kubernetes } = createGossip(base, {
+    kinds: mode.kinds,
     certificates,
     labels: labels(),
     sample: (nextInMs) => measuring.sampler.sample(nextInMs),
@@ -136,13 +137,14 @@ async function startParts(base: NodeBase, mode: NodeMode, unsaved: UnsavedFiles,
 
   const { registry } = endpoint.metrics;
   runningMode = await mode.start(base, features, { member, view, labels, certificates, registry }, onStop);
-  const { findings, checks } = runningMode;
+  const { findings, monitorHandlers, checks } = runningMode;
 
   const api = await withListenErrors('STARLING_API_LISTEN', settings.api.listen, () =>
     platform.startApi({
       view,
       findings,
       handlers: features.handlers,
+      monitorHandlers,
       dismiss: (nodes, areRunning) => member.submit({ type: 'members-dismissed', nodes, areRunning }),
       onViewed: (node) => member.submit({ type: 'node-watched', node }),
       onRead: () => member.submit({ type: 'network-watched' }),

@@ -3,10 +3,11 @@ import type { FindingDraft } from '@starling/monitor/core/findings/finder';
 import { expect, it } from 'vitest';
 import { contractError } from '../../../test/support/contract-check.js';
 import { createView, findingsOfView, other } from '../../../test/support/network-view.js';
-import { historyHandlers, nodesAt } from './api/history-handlers.js';
 import { incidentHandlers } from './api/incident-handlers.js';
 import { VirtualTime } from '../../telemetry/src/feature/virtual-time.fixture.js';
 import { IncidentKeeper } from './incident-keeper.js';
+import { commonHandlers } from './monitor/common-handlers.js';
+import { networkEvents } from './monitor/network-incidents.js';
 
 /** The finding of the example in docs/develop/extending.md. Its feature knows nothing of incidents. */
 const reboot: FindingDraft = { subject: other, cause: 'reboot-required', severity: 'warning', text: 'needs a reboot' };
@@ -49,11 +50,13 @@ async function startNode(files = new Map<string, string>(), afterSeconds = 0) {
     }
   };
   const clock = { now: () => now };
-  const handlers = { ...incidentHandlers(view, findings, clock), ...historyHandlers(view, findings, clock) };
+  const handlers = {
+    ...incidentHandlers(view, findings, clock),
+    ...commonHandlers(view, () => findings.incidents(), clock),
+  };
   const list = async (query = {}) => (await handlers.listIncidents({ params: {}, query })) as IncidentsResponse;
   const events = async () => ((await handlers.listEvents({ params: {}, query: {} })) as EventsResponse).events;
-  const sentencesAt = async (at: string) =>
-    (await nodesAt(view, findings.incidents(), at, now.wallMs)).findings?.map(({ sentence }) => sentence);
+  const sentencesAt = async (at: string) => (await handlers.nodesAt(at)).findings?.map(({ sentence }) => sentence);
   return { files, state, view, apply, findings, keeper, time, handlers, pass, list, events, sentencesAt };
 }
 
@@ -227,7 +230,7 @@ it('a condition keeps its start and its events keep their age while the clocks o
   view.addEvent({ type: 'condition', node: other, name: null, time: new Date(now.wallMs).toISOString(), text: '' });
   now.wallMs -= yearMs;
   apply({ type: 'views-compared', agreeing: 1, total: 1, views: 1 } as never);
-  const ages = [...view.timeline(), ...(await view.events(0, { node: other, logged: findings.incidents() }))]
+  const ages = [...view.timeline(), ...(await networkEvents(view, 0, { node: other, logged: findings.incidents() }))]
     .filter(({ type, node }) => type === 'condition' && node === other)
     .map(({ time }) => now.wallMs - Date.parse(time));
   expect(ages).toEqual([0, 30_000]);

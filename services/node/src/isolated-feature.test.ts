@@ -3,6 +3,7 @@ import { expect, it, vi } from 'vitest';
 import { createView, findingsOfView, other, self } from '../../../test/support/network-view.js';
 import { MemoryDirectory, VirtualTime } from '../../telemetry/src/feature/virtual-time.fixture.js';
 import { featureFailureMs, type IsolatedParts, startIsolated } from './isolated-feature.js';
+import { guardedHooksOf } from './monitor/guarded-hooks.js';
 
 async function run(feature: RunningFeature & { offers?: object }, fallbacks?: object) {
   const { now, view, apply } = createView();
@@ -11,8 +12,9 @@ async function run(feature: RunningFeature & { offers?: object }, fallbacks?: ob
   const time = new VirtualTime();
   const { storage, texts } = new MemoryDirectory(time);
   const { scheduler } = time;
-  const options = { name: 'reboot', self, clock: { now: () => now }, scheduler, storage, log: { error }, fallbacks };
-  const isolated = await startIsolated((given) => ((parts = given), feature), options);
+  const options = { name: 'reboot', clock: { now: () => now }, scheduler, storage, log: { error }, fallbacks };
+  const started = await startIsolated((given) => ((parts = given), feature), options);
+  const isolated = { ...started.hooks, ...guardedHooksOf(started, self) };
   const findings = findingsOfView(view);
   findings.add(isolated);
   apply({ type: 'member-changed', origin: other, state: 'failed', previous: null, incarnation: 1 });

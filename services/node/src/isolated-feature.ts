@@ -1,8 +1,7 @@
-/** Keeps an error in one feature from ending the node or hiding the findings of the others. */
-import type { FinderView, FindingDraft } from '@starling/monitor/core/findings/finder';
-import type { FeatureContext, RunningFeature, Started } from '@starling/monitor/core/feature/feature';
-import type { Needs } from '@starling/monitor/core/feature/needs';
-import type { NodeId, Now } from '@starling/gossip';
+/** Keeps an error in one feature from ending the node or hiding the results of the others. */
+import type { FeatureContext, RunningFeature } from '@starling/telemetry/feature/feature';
+import type { Needs } from '@starling/telemetry/feature/needs';
+import type { Now } from '@starling/gossip';
 import { type Log, openState, type State, TaskGroup } from '@starling/runtime';
 
 /** The parts of the context of which each feature has its own instance. */
@@ -11,7 +10,6 @@ export type IsolatedParts = Pick<FeatureContext, 'guard' | 'scheduler' | 'state'
 export interface IsolationOptions extends Needs<'scheduler' | 'storage'> {
   /** The name of the feature, for people. */
   readonly name: string;
-  readonly self: NodeId;
   readonly clock: { now(): Now };
   readonly log: Pick<Log, 'error'>;
   readonly fallbacks?: object | undefined;
@@ -19,18 +17,38 @@ export interface IsolationOptions extends Needs<'scheduler' | 'storage'> {
 
 type Offers = Readonly<Record<string, (...parameters: unknown[]) => unknown>>;
 
+interface Failure {
+  readonly message: string;
+  /** The Unix time of the first error. */
+  readonly sinceMs: number;
+  /** The monotonic time of the last error. */
+  readonly lastMs: number;
+}
+
+/** `Hooks` may have more members than `RunningFeature`. A later layer guards its own hooks with `attempt`. */
+export interface IsolatedFeature<Hooks extends RunningFeature = RunningFeature> {
+  readonly name: string;
+  /** The hooks as the feature has returned them. */
+  readonly unguarded: Hooks;
+  /** The hooks of `RunningFeature` and the offers, none of which throws. */
+  readonly hooks: RunningFeature & { readonly offers: Offers };
+  /** Runs a call of the feature, and returns undefined if the call throws. */
+  readonly attempt: <Result>(call: () => Result) => Result | undefined;
+  /** Returns null if the feature has had no error lately. */
+  readonly currentFailure: () => Failure | null;
+}
+
 /** A feature counts as failed until it has run this long without an error. */
 export const featureFailureMs = 5 * 60_000;
 
-/** A call that throws has no result. The feature is called again next time, and its failure is a finding meanwhile. */
-export async function startIsolated(
-  start: (parts: IsolatedParts) => Started<{ readonly offers?: object }>,
-  { name, self, clock, scheduler, storage, log, fallbacks = {} }: IsolationOptions,
-): Promise<RunningFeature & { readonly offers: Offers }> {
-  /** `sinceMs` is Unix time, `lastMs` is on the monotonic clock. */
-  let failure: { readonly message: string; readonly sinceMs: number; readonly lastMs: number } | null = null;
+/** A call that throws has no result. The feature is called again next time, and counts as failed meanwhile. */
+export async function startIsolated<Hooks extends RunningFeature & { readonly offers?: object }>(
+  start: (parts: IsolatedParts) => Hooks | Promise<Hooks>,
+  { name, clock, scheduler, storage, log, fallbacks = {} }: IsolationOptions,
+): Promise<IsolatedFeature<Hooks>> {
+  let failure: Failure | null = null;
 
-  const currentFailure = (): typeof failure =>
+  const currentFailure = (): Failure | null =>
     failure !== null && clock.now().monotonicMs - failure.lastMs < featureFailureMs ? failure : null;
 
   const onError = (error: unknown): void => {
@@ -53,30 +71,6 @@ export async function startIsolated(
     }
   };
 
-  const failureFindings = ({ nameOf }: FinderView): FindingDraft[] => {
-    const current = currentFailure();
-    if (current === null) return [];
-    return [
-      {
-        subject: self,
-        id: `feature-failed:${name}`,
-        cause: 'feature-failed',
-        severity: 'warning',
-        phrases: ['has an internal error', 'have internal errors'],
-        text: `its part "${name}" failed, so findings may be missing: ${current.message}. Its log has the details`,
-        statement: {
-          subject: `Starling on ${nameOf(self)}`,
-          present: `has an internal error in its part "${name}"`,
-          past: `had an internal error in its part "${name}"`,
-          detail: current.message,
-          remark: 'findings may be missing, and its log has the details',
-          end: 'runs without errors again',
-        },
-        since: new Date(current.sinceMs).toISOString(),
-      },
-    ];
-  };
-
   const tasks = new TaskGroup(scheduler, onError);
   const states: State<unknown>[] = [];
   const feature = await start({
@@ -88,34 +82,11 @@ export async function startIsolated(
       return state;
     },
   });
-  return {
+  const hooks: IsolatedFeature['hooks'] = {
     ...feature,
     offers: isolateOffers((feature.offers ?? {}) as Offers, fallbacks as Offers, attempt),
-    findings: (view) => [...(attempt(() => feature.findings?.(view)) ?? []), ...failureFindings(view)],
-    review: (findings, view, graph) => attempt(() => feature.review?.(findings, view, graph)) ?? findings,
-    // The graph asks each of its parts about each subject, so a feature without edges must not add a part.
-    ...(feature.graph && {
-      graph: (view) => {
-        const part = attempt(() => feature.graph?.(view));
-        if (part === undefined) return {};
-        return {
-          needsOf: (subject) => attempt(() => part.needsOf?.(subject)) ?? [],
-          workedAtMs: (subject) => attempt(() => part.workedAtMs?.(subject)),
-          passesOf: (subject) => attempt(() => part.passesOf?.(subject)) ?? [],
-          servedAtMs: (subject) => attempt(() => part.servedAtMs?.(subject)),
-          routersOf: (subject) => attempt(() => part.routersOf?.(subject)) ?? [],
-          declarersOf: (subject) => attempt(() => part.declarersOf?.(subject)) ?? [],
-          clientsOf: (subject) => attempt(() => part.clientsOf?.(subject)) ?? [],
-          watchedSubjects: () => attempt(() => part.watchedSubjects?.()) ?? [],
-          subjects: () => attempt(() => part.subjects?.()) ?? [],
-        } satisfies Required<typeof part>;
-      },
-    }),
-    lookForCause: (subjects) => attempt(() => feature.lookForCause?.(subjects)),
-    lookForHarm: (testTimeOf) => attempt(() => feature.lookForHarm?.(testTimeOf)),
     readings: () => attempt(() => feature.readings?.()) ?? [],
     ...(feature.series && { series: () => attempt(() => feature.series?.()) ?? [] }),
-    explainCondition: (...condition) => attempt(() => feature.explainCondition?.(...condition)),
     onReadings: (...measurement) => attempt(() => feature.onReadings?.(...measurement)),
     ...(feature.onRecorded && { onRecorded: (...recorded) => attempt(() => feature.onRecorded?.(...recorded)) }),
     ...(feature.onEvent && { onEvent: (event, now) => attempt(() => feature.onEvent?.(event, now)) }),
@@ -125,6 +96,7 @@ export async function startIsolated(
       await Promise.all(states.map((state) => state.save()));
     },
   };
+  return { name, unguarded: feature, hooks, attempt, currentFailure };
 }
 
 function isolateOffers(

@@ -1,4 +1,4 @@
-/** The view that this node has of the network, as the adapters `api` and `metrics` read it from the adapter `view`. */
+/** The view that this node has of the network, as the HTTP API and the exposition for Prometheus read it. */
 import type {
   Agreement,
   AsOf,
@@ -14,9 +14,9 @@ import type {
   RecordResponse,
   TimelineEvent,
 } from '@starling/contract';
-import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import type { NodeId } from '@starling/gossip';
+import type { Incident } from '@starling/telemetry/history/format/recap';
 
 /** Equal steps; all times are Unix times. */
 export interface TimeRange {
@@ -32,12 +32,21 @@ export interface HistorySelection {
 }
 
 export interface EventSelection {
-  /** The incident log. */
-  readonly logged?: readonly LoggedIncident[];
   readonly node?: NodeId | undefined;
   /** True to include what only this node has seen, such as its connections and rejections. */
   readonly hasAll?: boolean;
+  /** Returns further events, such as the events of the monitor's incidents. */
+  readonly moreEvents?: (wasDown: WasDown) => Promise<readonly TimelineEvent[]>;
 }
+
+/** Returns true if a node has published an outage that covers this Unix time. The view has the events of such an outage. */
+export type WasDown = (node: NodeId, atMs: number) => boolean;
+
+/** Gets the conditions and outages in a node's signed history, with times by this node's clock. */
+export type IncidentMapper<Result> = (
+  node: Pick<NodeStatus, 'id' | 'name'>,
+  incidents: readonly Incident[],
+) => Result[];
 
 export interface NetworkReader {
   /** Returns a function that ends the subscription. */
@@ -64,10 +73,10 @@ export interface NetworkReader {
   historyByNode(range: TimeRange): Promise<Iterable<HistorySeries[]>>;
   /** The nodes at a past moment (Unix time), with the values of the main metrics. */
   nodesAt(atMs: number): Promise<NodeSummary[]>;
-  /** What happened since a Unix time, oldest first. */
+  /** The stops and starts of nodes since a Unix time, and the other selected events, oldest first. */
   events(fromMs: number, selection?: EventSelection): Promise<TimelineEvent[]>;
-  /** The incident log (`logged`), merged with the incidents in the signed histories of the nodes, or of one node. */
-  incidents(logged: readonly LoggedIncident[], node?: NodeId): Promise<LoggedIncident[]>;
+  /** Calls `map` for each node, or for one node, and joins the results. Other work runs in between. */
+  mapSignedIncidents<Result>(map: IncidentMapper<Result>, node?: NodeId): Promise<Result[]>;
   /** The definitions of the metrics of these nodes, or of all, by the ids in their `values`. */
   metrics(nodes?: readonly NodeId[]): Record<string, MetricInfo>;
   /** The id of the node with this id or name; null if there is none. @throws ProblemError if several nodes have the name */
@@ -79,6 +88,8 @@ export interface NetworkReader {
   proof(id: NodeId): NodeProof | null;
   /** The current record of a node; undefined if it has published none since it started, or it is unreadable. */
   record<Value>(kind: RecordKind<Value>, id: NodeId): Value | undefined;
+  /** True if the node has a current record of this kind, even an unreadable record. */
+  hasRecord(kind: number, id: NodeId): boolean;
   peers(): Peer[];
   /** Recent events, oldest first. */
   timeline(): TimelineEvent[];
@@ -90,8 +101,6 @@ export interface FindingsReader {
   recent(): readonly Finding[];
   /** The problems that absent nodes had last. They are not among the current findings. */
   lastKnown(): readonly Finding[];
-  /** The incidents that this node has seen, including the incidents that are still open. */
-  incidents(): readonly LoggedIncident[];
 }
 
 export type NodeProof = Pick<RecordResponse, 'bundles' | 'credential' | 'equivocation'>;

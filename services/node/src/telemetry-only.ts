@@ -8,22 +8,36 @@ import { type SettingDefinition, variableOf } from '@starling/runtime';
 import { monitorSettingNames } from './monitor-setting-names.js';
 import { type Environment, readSettingsWith, type Settings } from './own-settings.js';
 import type { NodeMode } from './wiring/mode.js';
+import type { Now } from '@starling/gossip';
+import { telemetryKinds } from '@starling/telemetry/telemetry-kinds';
+import type { NetworkReader } from './network-reader.js';
+import type { MonitorHandlers } from './api/api-types.js';
+import { monitorKindNumbers } from './monitor-kind-numbers.js';
+import { featureResources } from './wiring/features.js';
 
 export const telemetryOnlyMode: NodeMode = {
-  openClients: () => ({
-    probes: { probe: refuseToSend, queryDns: refuseToSend },
-    openReceiverTransport: refuseToSend,
-  }),
+  kinds: [...telemetryKinds, ...Object.entries(monitorKindNumbers).map(([name, number]) => ({ name, number }))],
   start: async (base, features, dependencies, onStop) => {
     onStop(() => features.stop());
-    await features.start(telemetryFeatures, { add: () => undefined }, base, dependencies);
+    const resources = featureResources(base, dependencies, telemetryKinds);
+    await features.start(telemetryFeatures, base, { ...resources, view: dependencies.view, evaluator: null });
     const none = [] as const;
-    return { findings: { recent: () => none, lastKnown: () => none, incidents: () => none } };
+    return {
+      findings: { recent: () => none, lastKnown: () => none },
+      monitorHandlers: (view) => handlersOnDemand(view, base.clock),
+    };
   },
 };
 
-function refuseToSend(): never {
-  throw new Error('A node with telemetry only sends no probe and no message.');
+/** These routes show the incidents and records of full nodes, so their first request loads a part of the monitor. */
+function handlersOnDemand(view: NetworkReader, clock: { now(): Now }): MonitorHandlers {
+  const load = async (): Promise<MonitorHandlers> =>
+    (await import('./monitor/common-handlers.js')).commonHandlers(view, () => [], clock);
+  return {
+    nodesAt: async (at) => (await load()).nodesAt(at),
+    listEvents: async (request) => (await load()).listEvents(request),
+    getDecodedRecord: async (request) => (await load()).getDecodedRecord(request),
+  };
 }
 
 /** Accepts the monitor's settings with any value, and names them in one warning. @throws StartError */

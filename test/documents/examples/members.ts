@@ -47,6 +47,8 @@ import {
   viewOf,
 } from './scene.js';
 import { MemoryDirectory, VirtualTime } from '../../../services/telemetry/src/feature/virtual-time.fixture.js';
+import { guardedHooksOf } from '../../../services/node/src/monitor/guarded-hooks.js';
+import type { RunningFeature } from '../../../services/monitor/src/core/feature/feature.js';
 
 const lost = { state: 'failed', missingSince: since, ageSeconds: 600 } as const;
 const lostPorts = { what: 'ports', reason: '/proc/net/tcp: EACCES', reasonName: 'unreadable', sinceMs, isLost: true };
@@ -172,13 +174,12 @@ function announcements({ machine, job }: Names): Finder {
 async function failedFeature(): Promise<Finder> {
   const options = {
     name: 'checks',
-    self: machineId,
     ...new MemoryDirectory(new VirtualTime(sinceMs)).context,
     log: { error: String },
   };
   const findings = (): never => {
     throw new Error('out of range');
   };
-  const feature = await startIsolated(() => ({ findings }), options);
+  const feature = guardedHooksOf(await startIsolated<RunningFeature>(() => ({ findings }), options), machineId);
   return (view) => feature.findings?.(view) ?? [];
 }

@@ -4,12 +4,12 @@ import type { Cluster, ClusterSnapshot } from '@starling/monitor/platform/kubern
 import type { Probes } from '@starling/monitor/platform/probes/probes';
 import { machineOf } from '../../../services/node/src/kubernetes/cluster.js';
 import { readMachineLabels } from '../../../services/node/src/kubernetes/machine-labels.js';
-import type { NodeBase } from '../../../services/node/src/wiring/base.js';
 import type { MadeUpCluster } from './cluster.js';
 import { ControllerCounts } from './controller-counts.js';
 import { backendAddress, controllerAddress } from './ingress.js';
 import type { Machine } from './machine.js';
 import { epochMs, toMs, type VirtualProcess } from './time.js';
+import type { MonitorBase } from '../../../services/node/src/monitor/features.js';
 
 type DnsResult = Awaited<ReturnType<Probes['queryDns']>>;
 
@@ -18,19 +18,22 @@ const apiTimeoutMs = 4_000;
 const apiServerAddress = '192.0.2.100';
 
 export function withCluster(
-  base: NodeBase,
+  base: MonitorBase,
   cluster: MadeUpCluster,
   machine: Machine,
   process: VirtualProcess,
-): NodeBase {
+): MonitorBase {
   const client = { objects: { read: async () => ({ metadata: { labels: cluster.nodeLabels } }) } };
   const kubernetesApi = {
-    apiServerProbe: () => apiServerOf(cluster, machine, process),
     readMachineLabels: () => readMachineLabels(client as never, machine.name),
     volumeClaims: () => () => undefined,
-    cluster: () => apiOf(cluster, machine),
   };
-  return { ...base, probes: probesOf(base.probes, cluster, machine, process), kubernetesApi: kubernetesApi as never };
+  return {
+    ...base,
+    probes: probesOf(base.probes, cluster, machine, process),
+    kubernetesApi: kubernetesApi as never,
+    watchers: { apiServerProbe: () => apiServerOf(cluster, machine, process), cluster: () => apiOf(cluster, machine) },
+  };
 }
 
 function hasServices(cluster: MadeUpCluster, { name }: Machine): boolean {

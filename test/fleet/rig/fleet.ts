@@ -13,7 +13,6 @@ import { type ReplicatedEntry, signEntry } from '@starling/gossip/format';
 import type { ProbeRequest } from '@starling/monitor/platform/probes/probes';
 import { packPolicy, policyEntryKey, policyKind, readPolicy } from '@starling/monitor/policy';
 import { type Random, seededRandom } from '@starling/gossip';
-import type { NodeBase } from '../../../services/node/src/wiring/base.js';
 import { cluster } from '../../protocol/simulator/src/toy-crypto.js';
 import { createKey, type Key } from './keys.js';
 import { Machine, type MachineSpec } from './machine.js';
@@ -22,6 +21,7 @@ import { Receivers, type WebhookBody } from './receivers.js';
 import { type Duration, epochMs, type Task, Timeline, toMs } from './time.js';
 import { Traffic } from './traffic.js';
 import { gossipPort } from './transport.js';
+import type { MonitorBase } from '../../../services/node/src/monitor/features.js';
 
 export interface FleetSpec {
   readonly machines: readonly MachineSpec[];
@@ -35,7 +35,7 @@ export interface FleetSpec {
   /** How long the healthy fleet runs before `start` resolves. The default is long enough to learn dependencies. */
   readonly warmUp?: Duration;
   /** Changes the base of every node before each start. */
-  readonly adapt?: ((base: NodeBase, machine: Machine) => NodeBase) | undefined;
+  readonly adapt?: ((base: MonitorBase, machine: Machine) => MonitorBase) | undefined;
 }
 
 /** A message in the chat. */

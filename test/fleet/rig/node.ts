@@ -17,7 +17,6 @@ import { type RunningNode, startNode } from '../../../services/node/src/compose.
 import { monitorMode } from '../../../services/node/src/monitor.js';
 import { readSettings } from '../../../services/node/src/settings.js';
 import { telemetryOnlyMode } from '../../../services/node/src/telemetry-only.js';
-import type { NodeBase } from '../../../services/node/src/wiring/base.js';
 import type { Platform } from '../../../services/node/src/wiring/platform.js';
 import {
   cluster,
@@ -34,6 +33,8 @@ import { Service } from './service.js';
 import { type Duration, epochMs, toMs, type VirtualProcess } from './time.js';
 import { FleetTransport, gossipPort } from './transport.js';
 import type { ApiOptions } from '../../../services/node/src/api/api-types.js';
+import type { MonitorBase } from '../../../services/node/src/monitor/features.js';
+import type { IncidentsReader } from '../../../services/node/src/api/incident-handlers.js';
 
 /** STARLING_TEST_WITHOUT switches one exception of the logic of causes off, to show that its story then fails. */
 const omittedException = process.env['STARLING_TEST_WITHOUT'];
@@ -43,6 +44,9 @@ export const textFileFolder = '/var/lib/starling/metrics';
 /** A stored file with this content is set aside. Any other unreadable file fails the test. */
 export const damagedContent = '{"cut": ';
 const uid = 999;
+
+/** Only a full node has `findings.incidents`. */
+type NodeApi = ApiOptions & { readonly findings: IncidentsReader };
 
 export class NodeService extends Service {
   /** The environment variables of the next start. */
@@ -65,7 +69,7 @@ export class NodeService extends Service {
   /** The root of the node's certificate and the roots that it trusts, by number. A running node rereads its trust. */
   authority: { readonly root: number; readonly trusted: readonly number[] } = { root: 0, trusted: [0] };
   /** Changes the base of the node before each start, for example to add a made-up Kubernetes API. */
-  adapt: (base: NodeBase, process: VirtualProcess) => NodeBase = (base) => base;
+  adapt: (base: MonitorBase, process: VirtualProcess) => MonitorBase = (base) => base;
   /** What does not answer the node's request for a new certificate. */
   renewalObstacle: 'cert-manager' | null = null;
   /** Why the node's certificate files would not start it again. */
@@ -76,7 +80,7 @@ export class NodeService extends Service {
   program: RunningProgram | undefined;
   transport: FleetTransport | undefined;
   /** What the node would serve over HTTP. Undefined unless the node runs. */
-  api: ApiOptions | undefined;
+  api: NodeApi | undefined;
   metricsPort: Parameters<Platform['openMetricsPort']>[0] | undefined;
   #incarnation = 0;
   #keyCreatedAtMs: number | null = null;
@@ -183,9 +187,8 @@ export class NodeService extends Service {
     process.after(201, () => {
       for (const [port, inode] of this.listeners) machine.files.link(`/proc/self/fd/${port}`, `socket:[${inode}]`);
       const base = this.adapt({ ...this.#createBase(process), exceptions }, process);
-      const mode = base.settings.isTelemetryOnly ? telemetryOnlyMode : monitorMode;
       this.#running = machine.timeline.whileLoading(
-        this.isProgram ? this.#startProgram(base) : startNode(machine.fleet.spec.adapt?.(base, machine) ?? base, mode),
+        this.isProgram ? this.#startProgram(base) : startOn(machine.fleet.spec.adapt?.(base, machine) ?? base),
       );
       this.#running.catch((error: unknown) => machine.fleet.errors.push(`${machine.name}: ${String(error)}`));
     });
@@ -202,7 +205,7 @@ export class NodeService extends Service {
     this.machine.network.onChanged();
   }
 
-  async #startProgram(base: NodeBase): Promise<RunningProgram> {
+  async #startProgram(base: MonitorBase): Promise<RunningProgram> {
     const { platform, version, onFatalError } = base;
     const certificates = await platform.openCertificates(base, () => undefined);
     this.program = await startProgram(
@@ -212,7 +215,7 @@ export class NodeService extends Service {
     return this.program;
   }
 
-  #createBase(process: VirtualProcess): NodeBase {
+  #createBase(process: VirtualProcess): MonitorBase {
     const { machine, key } = this;
     const { fleet, name } = machine;
     const own = { STARLING_SEEDS: fleet.seedsOf(machine).join(), STARLING_LISTEN: `${machine.address}:${gossipPort}` };
@@ -245,6 +248,7 @@ export class NodeService extends Service {
       blockStorage: this.blockFiles,
       platform: this.#createPlatform(process),
       kubernetesApi: null,
+      watchers: null,
       log: createLog({ level: 'info', format: 'json' }, { write }),
       logLinesDropped: () => 0,
       onFatalError: (error) => fleet.errors.push(`${name}: ${String(error)}`),
@@ -331,7 +335,7 @@ export class NodeService extends Service {
       }),
       probePath: async (address, type) => this.transport?.probePath(address, type) ?? 'unknown',
       startApi: async (options) => {
-        this.api = options;
+        this.api = options as NodeApi;
         return { address: options.listen, streams: 0, reload: () => undefined, close };
       },
       watchRetirementRequest: (_base, retire) => {
@@ -340,4 +344,8 @@ export class NodeService extends Service {
       },
     };
   }
+}
+
+function startOn(base: MonitorBase): Promise<RunningNode> {
+  return startNode(base, base.settings.isTelemetryOnly ? telemetryOnlyMode : monitorMode(base));
 }

@@ -80,7 +80,7 @@ function giveOwnScope({ node }: Machine, scope: string): void {
   const { adapt } = node;
   node.adapt = (original, process) => {
     const base = adapt(original, process);
-    const api = base.kubernetesApi;
-    return { ...base, kubernetesApi: api && { ...api, cluster: (options) => ({ ...api.cluster(options), scope }) } };
+    const api = base.watchers;
+    return { ...base, watchers: api && { ...api, cluster: (options) => ({ ...api.cluster(options), scope }) } };
   };
 }

@@ -4,6 +4,7 @@ import type { NodeProof } from '../../../services/node/src/network-reader.js';
 import { NetworkState, type NetworkStateOptions } from '../../../services/node/src/view/network-state.js';
 import type { MadeUpNode } from './made-up-node.js';
 import type { MadeUpOverlay } from './made-up-overlay.js';
+import { recordKinds } from '@starling/monitor/record-kind-list';
 
 export interface MadeUpViewOptions {
   readonly overlay: MadeUpOverlay;
@@ -32,6 +33,7 @@ export class MadeUpView {
     this.#options = options;
     this.state = new SignedState(nodes, {
       ...{ self: self.id, name: self.name, clock },
+      kinds: recordKinds,
       sampleIntervalMs: () => sampleIntervalMs,
       bundlesOf: (id) => this.#bundles.get(id) ?? [],
       peerStatistics: (connection) => ({

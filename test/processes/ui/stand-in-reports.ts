@@ -5,6 +5,7 @@ import { changesDuring } from '../../../services/monitor/src/past/changes/during
 import { reportsFeature } from '../../../services/monitor/src/past/reports/node.js';
 import type { MadeUpView } from './made-up-view.js';
 import { contextOf } from '../../../services/monitor/src/core/feature/context.fixture.js';
+import { networkIncidents } from '../../../services/node/src/monitor/network-incidents.js';
 
 const messageDelayMs = 34_000;
 
@@ -21,7 +22,7 @@ export function reportHandlersOf(
       clock: state,
       noteLapse: () => undefined,
       isRevoked: () => false,
-      allIncidents: () => state.incidents(findings.incidents()),
+      allIncidents: () => networkIncidents(state, findings.incidents()),
       history: (range, only) => state.history(range, only),
       checkResults,
       siteTimeline: () => [],

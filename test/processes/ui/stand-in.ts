@@ -14,6 +14,7 @@ import { MadeUpNetwork, type MadeUpNetworkOptions } from './made-up-network.js';
 import type { MadeUpView } from './made-up-view.js';
 import { featuresOf } from './stand-in-features.js';
 import type { Api } from '../../../services/node/src/api/api-types.js';
+import { monitorHandlers } from '../../../services/node/src/monitor/handlers.js';
 
 const cluster = 'acme-prod';
 const host = '127.0.0.1';
@@ -57,12 +58,14 @@ export async function startStandIn({
   const serve = async (view: MadeUpView) => {
     const { self, state } = view;
     const { findings, handlers } = featuresOf(network, view);
+    const clock = { now: () => ({ monotonicMs: performance.now(), wallMs: Date.now() }) };
     const api = await startApi({
       ...{ view: state, cluster, log, version: self.version, listen: { host, port: 0 }, tls: () => certificates },
-      clock: { now: () => ({ monotonicMs: performance.now(), wallMs: Date.now() }) },
+      clock,
       dismiss: (ids) => network.forget(ids),
       onViewed: () => undefined,
       findings,
+      monitorHandlers: monitorHandlers(findings, clock, handlers.listChanges),
       handlers: { ...handlers, getPolicy: () => describePolicy(view, policyFile, installation) },
     });
     apis.push(api);

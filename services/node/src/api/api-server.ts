@@ -12,8 +12,6 @@ import type { Api, ApiOptions } from './api-types.js';
 import { apiLimits } from './api-limits.js';
 import { isExpiredOwner, mayBeExpiredOwner } from './expired-owner.js';
 import { historyHandlers } from './history-handlers.js';
-import { incidentHandlers } from './incident-handlers.js';
-import { summaryHandlers } from './summary-handlers.js';
 import { nodeHandlers } from './node-handlers.js';
 import { addOpenApiRoute } from './openapi-route.js';
 import { addRoutes, type Audience } from './routes.js';
@@ -140,21 +138,16 @@ export async function createApiServer(options: ApiOptions): Promise<ApiServer> {
   };
 }
 
-/** Returns the handlers of all routes: the node's own routes, and the routes of its features. */
+/** Returns the handlers of all routes: the node's own routes, and the routes of the monitor and of the features. */
 export function routeHandlers(options: ApiOptions): Audience['handlers'] {
-  const { view, findings, clock } = options;
+  const { view, clock } = options;
+  const { nodesAt, ...monitorHandlers } = options.monitorHandlers(view);
   return {
-    ...(view.asOf().isTelemetryOnly === true ? telemetryOnlyRefusals(view) : findingHandlers(options)),
-    ...nodeHandlers(options),
-    ...historyHandlers(view, findings, clock),
+    ...(view.asOf().isTelemetryOnly === true && telemetryOnlyRefusals(view)),
+    ...monitorHandlers,
+    ...nodeHandlers(options, nodesAt),
+    ...historyHandlers(view, clock),
     ...options.handlers,
-  };
-}
-
-function findingHandlers({ view, findings, clock, handlers }: ApiOptions): Audience['handlers'] {
-  return {
-    ...incidentHandlers(view, findings, clock),
-    ...summaryHandlers(view, findings, clock, handlers?.listChanges),
   };
 }
 

@@ -1,11 +1,21 @@
-import type { RouteHandlers } from '@starling/contract';
+import type { NodesResponse, RouteHandlers } from '@starling/contract';
 import type { HostPort } from '@starling/runtime';
 import type { TlsCertificates } from '@starling/runtime/certificates';
 import type { NodeHandlerOptions } from './node-handlers.js';
+import type { NetworkReader } from '../network-reader.js';
+
+/** The handlers that need code of the monitor. Every node has the three that are named here. */
+export type MonitorHandlers = Partial<RouteHandlers> &
+  Pick<RouteHandlers, 'listEvents' | 'getDecodedRecord'> & {
+    /** Answers `/v1/nodes?at=`. */
+    readonly nodesAt: (at: string) => Promise<NodesResponse>;
+  };
 
 export interface ApiOptions extends NodeHandlerOptions {
   /** The routes that features serve. */
   readonly handlers: Partial<RouteHandlers>;
+  /** Returns the handlers for a group of clients, who may see only this view. */
+  readonly monitorHandlers: (view: NetworkReader) => MonitorHandlers;
   /** Called for each request except health checks, and regularly while a stream is open. */
   readonly onRead?: () => void;
   /** Otherwise only a gateway and the certificate of this node can read its connections. */

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { json } from 'node:stream/consumers';
 import { mainMetrics } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { createView, findingsOfView } from '../../../../test/support/network-view.js';
+import { createView } from '../../../../test/support/network-view.js';
 import { historyHandlers } from './history-handlers.js';
 import { jsonBody } from './json-body.js';
 
@@ -16,7 +16,7 @@ it('streams the past of a large network, with the same series and their definiti
     const sample = { descriptorSequence: 1, multiples: [i] };
     apply(core.merge({ origin, via: origin, sequence: 1, descriptor, sample }, now.monotonicMs));
   }
-  const { getHistory } = historyHandlers(view, findingsOfView(view), { now: () => now });
+  const { getHistory } = historyHandlers(view, { now: () => now });
   const read = async (query: object) => jsonBody(await getHistory({ params: {}, query } as never));
   const streamed = await read({ from: '1m', step: '1m' });
   const whole = JSON.parse((await read({ from: '1m', step: '1m', metric })) as string);

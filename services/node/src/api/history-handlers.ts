@@ -1,22 +1,18 @@
-/** The past of the network: values, states and events. */
+/** The past values of the network. */
 import {
-  dayMs,
   type HistoryResponse,
   type HistorySeries,
   mainMetrics,
   type MetricInfo,
-  type NodesResponse,
   ProblemError,
   type RouteHandlers,
   selectMetrics,
 } from '@starling/contract';
-import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
-import { pastFindings } from '@starling/monitor/past-findings';
 import { limits, type Now } from '@starling/gossip';
-import type { FindingsReader, NetworkReader } from '../network-reader.js';
+import type { NetworkReader } from '../network-reader.js';
 import type { LazyBody } from './json-body.js';
 import { findId } from './route-parts.js';
-import { readRange, readQueryTime } from './time-query.js';
+import { readRange } from './time-query.js';
 
 /** The fast and the slow metrics. */
 const maxSeriesOfNode = 2 * limits.maxMetrics;
@@ -31,24 +27,16 @@ interface HistoryQuery {
   readonly metric?: string;
 }
 
-type HistoryHandlers = Pick<RouteHandlers, 'listEvents'> & {
+type HistoryHandlers = {
   readonly [Id in 'getHistory' | 'getNodeHistory']: (
     ...request: Parameters<RouteHandlers[Id]>
   ) => Promise<LazyBody<HistoryResponse>>;
 };
 
-export function historyHandlers(view: NetworkReader, findings: FindingsReader, clock: { now(): Now }): HistoryHandlers {
+export function historyHandlers(view: NetworkReader, clock: { now(): Now }): HistoryHandlers {
   return {
     getNodeHistory: ({ params: { id }, query }) => historyOf(view, query, clock.now().wallMs, findId(view, id)),
     getHistory: ({ query }) => historyOf(view, query, clock.now().wallMs),
-    listEvents: async ({ query: { from = '7d', node, all } }) => {
-      const fromMs = readQueryTime('from', from, { nowMs: clock.now().wallMs, maxAgeMs: 7 * dayMs });
-      const only = node === undefined ? undefined : findId(view, node);
-      const hasAll = all === 'true';
-      const asOf = view.asOf();
-      const events = await view.events(fromMs, { logged: findings.incidents(), node: only, hasAll });
-      return { asOf, events, ...(hasAll && { hasAll }) };
-    },
   };
 }
 
@@ -92,36 +80,8 @@ async function historyOf(
   };
 }
 
-/** The network at a past moment. @throws ProblemError */
-export async function nodesAt(
-  view: NetworkReader,
-  incidents: readonly LoggedIncident[],
-  at: string,
-  nowMs: number,
-): Promise<NodesResponse> {
-  const atMs = readQueryTime('at', at, { nowMs, maxAgeMs: dayMs });
-  const nodes = await view.nodesAt(atMs);
-  const counts = { alive: 0, suspect: 0, failed: 0, left: 0 };
-  const ids = new Set<string>();
-  for (const { state, values } of nodes) {
-    counts[state] += 1;
-    for (const id of Object.keys(values)) ids.add(id);
-  }
-  const { node, name, isTelemetryOnly } = view.asOf();
-  const asOf = { node, name, time: new Date(atMs).toISOString(), ...(isTelemetryOnly && { isTelemetryOnly }) };
-  return {
-    asOf,
-    counts,
-    // Agreement is not recorded for past times.
-    agreement: { agreeing: 0, total: 0, views: 0 },
-    metrics: historyDefinitionsOf(view, ids),
-    nodes,
-    findings: pastFindings({ asOf, nodes }, incidents),
-  };
-}
-
 /** The definitions of these metrics in history responses: a counter becomes a gauge of its rate per second. */
-function historyDefinitionsOf(view: NetworkReader, ids: ReadonlySet<string>): Record<string, MetricInfo> {
+export function historyDefinitionsOf(view: NetworkReader, ids: ReadonlySet<string>): Record<string, MetricInfo> {
   const known = Object.entries(view.metrics()).filter(([id]) => ids.has(id));
   return Object.fromEntries(
     [...[...ids].flatMap(definitionOfCheck), ...known].map(([id, metric]) => [

@@ -13,16 +13,22 @@ import type { Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from '../network-reader.js';
 import { throwUnknownNode } from './route-parts.js';
 import { readQueryTime } from './time-query.js';
+import { networkIncidents } from '../monitor/network-incidents.js';
 
 /** An answer has at most this many incidents; the newest are kept. */
 const maxIncidents = 5_000;
 const maxVictims = 1_000;
 
+export interface IncidentsReader extends FindingsReader {
+  /** The incidents that this node has seen, including the incidents that are still open. */
+  incidents(): readonly LoggedIncident[];
+}
+
 type Query = Parameters<RouteHandlers['listIncidents']>[0]['query'];
 
 export function incidentHandlers(
   view: NetworkReader,
-  findings: FindingsReader,
+  findings: IncidentsReader,
   clock: { now(): Now },
 ): Pick<RouteHandlers, 'listFindings' | 'listIncidents' | 'listWholeIncidents' | 'getIncident'> {
   const list = async ({ from = '31d', node, cause, open }: Query): Promise<IncidentsResponse> => {
@@ -33,7 +39,7 @@ export function incidentHandlers(
       endOf(incident) >= fromMs &&
       (open === undefined || open === String(incident.outcome === 'open')) &&
       (cause === undefined ? kindOf(incident.finding.cause).isTransient !== true : incident.finding.cause === cause);
-    const incidents = (await view.incidents(logged, only))
+    const incidents = (await networkIncidents(view, logged, only))
       .filter(isWanted)
       .sort((a, b) => b.startMs - a.startMs)
       .slice(0, maxIncidents);
@@ -52,7 +58,7 @@ export function incidentHandlers(
     getIncident: async ({ params: { id } }) => {
       const logged = findings.incidents();
       const exact = logged.find((incident) => incident.id === id);
-      const incident = exact ?? findIncident(await view.incidents(logged), id);
+      const incident = exact ?? findIncident(await networkIncidents(view, logged), id);
       if (incident === undefined)
         throw new ProblemError(
           'unknown-incident',

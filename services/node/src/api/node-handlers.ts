@@ -1,9 +1,7 @@
 /** The present state of the network. */
 import { findNodes, type NodesResponse, type NodeSummary, ProblemError, type RouteHandlers } from '@starling/contract';
-import { recordKinds } from '@starling/monitor/record-kind-list';
 import type { NodeId, Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from '../network-reader.js';
-import { nodesAt } from './history-handlers.js';
 import type { LazyBody } from './json-body.js';
 import { findId, throwUnknownNode } from './route-parts.js';
 
@@ -27,6 +25,7 @@ type ListNodes = (
 
 export function nodeHandlers(
   options: NodeHandlerOptions,
+  nodesAt: (at: string) => Promise<NodesResponse>,
 ): Partial<Omit<RouteHandlers, 'listNodes'>> & { listNodes: ListNodes } {
   const { view, findings, dismiss, onViewed, cluster, version, clock } = options;
   const startedAtMs = options.startedAtMs ?? clock.now().monotonicMs;
@@ -43,8 +42,7 @@ export function nodeHandlers(
       node: view.self(),
       refused: view.refused(),
     }),
-    listNodes: ({ query: { at } }) =>
-      at === undefined ? presentNodes(view, findings) : nodesAt(view, findings.incidents(), at, clock.now().wallMs),
+    listNodes: ({ query: { at } }) => (at === undefined ? presentNodes(view, findings) : nodesAt(at)),
     getNode: ({ params }) => {
       const id = findId(view, params.id);
       onViewed(id);
@@ -53,22 +51,6 @@ export function nodeHandlers(
     getNodeRecord: ({ params }) => {
       const id = findId(view, params.id);
       return { asOf: view.asOf(), id, cluster, ...(view.proof(id) ?? throwUnknownNode(id)) };
-    },
-    getDecodedRecord: ({ params }) => {
-      const id = findId(view, params.id);
-      const kind = recordKinds.find(({ name }) => name === params.kind);
-      if (kind === undefined)
-        throw new ProblemError('unknown-kind', `The kinds are: ${recordKinds.map(({ name }) => name).join(', ')}.`);
-      const value = view.record(kind, id);
-      const state =
-        value !== undefined ? 'readable' : view.node(id)?.unreadable?.includes(kind.name) ? 'unreadable' : 'absent';
-      return {
-        asOf: view.asOf(),
-        id,
-        kind: kind.name,
-        state,
-        value: value === undefined ? null : (kind.toJson?.(value) ?? value),
-      };
     },
     getMetric: ({ params: { id } }) => {
       const found = view.metric(id);

@@ -7,6 +7,7 @@ import { findingsOfView } from '../../../../test/support/network-view.js';
 import { NetworkState } from '../view/network-state.js';
 import { apiLimits } from './api-limits.js';
 import { Streams } from './streams.js';
+import { recordKinds } from '@starling/monitor/record-kind-list';
 
 const self: NodeId = 'aa'.repeat(32);
 const nodeId = (i: number): NodeId => i.toString(16).padStart(64, '0');
@@ -58,6 +59,7 @@ beforeEach(() => {
   view = new NetworkState({
     self,
     name: 'here',
+    kinds: recordKinds,
     clock: { now },
     sampleIntervalMs: () => 1_000,
     bundlesOf: () => [],

@@ -19,9 +19,11 @@ import { headlineOfIncident } from '@starling/monitor/past/reports/headline';
 import { incidentLimits } from '@starling/monitor/core/incidents/incident-log';
 import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
 import type { Now } from '@starling/gossip';
-import type { FindingsReader, NetworkReader } from '../network-reader.js';
+import type { NetworkReader } from '../network-reader.js';
 import { findGaps, type Gap } from './data-gaps.js';
 import { readQueryTime } from './time-query.js';
+import { networkEvents, networkIncidents } from '../monitor/network-incidents.js';
+import type { IncidentsReader } from './incident-handlers.js';
 
 const maxEntriesOfType = 1_000;
 /** The nodes keep their stops and starts for this long. */
@@ -36,7 +38,7 @@ const presenceTypes: ReadonlySet<TimelineEvent['type']> = new Set([
 
 export function summaryHandlers(
   view: NetworkReader,
-  findings: FindingsReader,
+  findings: IncidentsReader,
   clock: { now(): Now },
   listChanges: RouteHandlers['listChanges'] | undefined,
 ): Pick<RouteHandlers, 'getSummary'> {
@@ -51,13 +53,15 @@ export function summaryHandlers(
       const to = new Date(toMs).toISOString();
       const asOf = view.asOf();
       const logged = findings.incidents();
-      const known = (await view.incidents(logged)).filter(({ finding }) => kindOf(finding.cause).isTransient !== true);
+      const known = (await networkIncidents(view, logged)).filter(
+        ({ finding }) => kindOf(finding.cause).isTransient !== true,
+      );
       // Group first and select afterwards, so that an incident keeps the victims that lie outside the span.
       const incidents = wholeIncidentsOf(known.map((incident) => describeIncident(incident, nowMs))).filter(
         (incident) => incident.start <= to && (isNote(incident) ? incident.start : (incident.end ?? to)) >= from,
       );
-      const events = (await view.events(fromMs, { hasAll: true })).filter(isPresenceEvent);
-      const ownEvents = (await view.events(0, { node: asOf.node })).filter(isPresenceEvent);
+      const events = (await networkEvents(view, fromMs, { hasAll: true })).filter(isPresenceEvent);
+      const ownEvents = (await networkEvents(view, 0, { node: asOf.node })).filter(isPresenceEvent);
       const gaps = await findGaps({ fromMs, toMs }, nowMs, ownEvents, (range) =>
         view.history(range, { node: asOf.node }),
       );

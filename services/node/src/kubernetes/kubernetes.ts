@@ -2,10 +2,8 @@
 import type { Address, Now, Random } from '@starling/gossip';
 import { AbsenceTracker, type PodAbsence, podFacts, statefulSetFacts } from './absence-reason.js';
 import { anchorReplacer } from './anchor.js';
-import { apiServerProbe } from './api-server-probe.js';
 import { certificateRequests } from './certificate-requests.js';
 import { type KubernetesClient, openClient } from './client.js';
-import { type DaemonSetOptions, openCluster } from './cluster.js';
 import { addressesOfSlice, addressesOfSlices } from './endpoint-slices.js';
 import { Informer, type InformerLimits } from './informer.js';
 import { type LabelOptions, readMachineLabelsPatiently } from './machine-labels.js';
@@ -38,12 +36,11 @@ export type KubernetesApi = ReturnType<typeof connectToKubernetes>;
 
 export function connectToKubernetes(client = openClient()) {
   return {
-    apiServerProbe: () => apiServerProbe(client.config),
+    client,
     certificateRequests: (namespace: string) => certificateRequests(client, namespace),
     anchorReplacer: (names: Parameters<typeof anchorReplacer>[1]) => anchorReplacer(client, names),
     readMachineLabels: (options: LabelOptions) => readMachineLabelsPatiently(client, options),
     volumeClaims: (nowMs: () => number) => volumeClaims(client, nowMs),
-    cluster: (options: DaemonSetOptions) => openCluster(client, options),
     watch: (options: KubernetesOptions) => watchPods(client, options),
   };
 }

@@ -65,6 +65,11 @@ export class DecodedRecords {
     records.byNode.set(node, value);
     return value;
   }
+
+  /** Returns true if a node has a record of this kind, whether or not the record can be decoded. */
+  has(kind: number, node: NodeId): boolean {
+    return this.#kinds.get(kind)?.byNode.has(node) === true && this.#payloadOf(node, kind) !== null;
+  }
 }
 
 function decodeOnce<Value>(

@@ -3,11 +3,8 @@
  * demand.
  */
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { recordKinds } from '@starling/monitor/record-kind-list';
 import type { DecodedBundle, NodeId } from '@starling/gossip';
 import type { DecodedRecords } from './decoded-records.js';
-
-export const featureKinds: ReadonlyMap<number, RecordKind> = new Map(recordKinds.map((kind) => [kind.number, kind]));
 
 const none: readonly string[] = [];
 

@@ -6,6 +6,7 @@ import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
 import { incrementKind } from '@starling/telemetry/history/increment';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { createView, other, third, type ViewFixture } from '../../../../test/support/network-view.js';
+import { networkEvents } from '../monitor/network-incidents.js';
 
 const cpu: MetricDefinition = {
   ...{ name: 'system.cpu.utilization', attributes: {}, unit: '1', type: 'gauge', exponent: -2 },
@@ -79,7 +80,8 @@ describe('the history of a node', () => {
 
   it('has no join at the time when this node first saw it, once its recap has the true one', async () => {
     apply({ type: 'member-changed', origin: other, state: 'alive', previous: null, incarnation: 1 });
-    const joins = async () => (await view.events(0)).map(({ type, time }) => [type, now.wallMs - Date.parse(time)]);
+    const joins = async () =>
+      (await networkEvents(view, 0)).map(({ type, time }) => [type, now.wallMs - Date.parse(time)]);
     expect(await joins()).toEqual([['joined', 0]]);
     const sinceMs = now.wallMs - behindMs - 3_000_000;
     const incidents: Incident[] = [{ type: 'stopped', sinceMs, untilMs: sinceMs, id: '', text: '1' }];
@@ -193,14 +195,14 @@ it('ignores times of a node that are no dates', async () => {
       publish({ timeMs, recap: { endMs, lag: 0, series: [series], incidents } });
       publish({ timeMs, conditions: [{ ...condition, sinceMs: lastMs }] });
       await expect(
-        Promise.all([view.events(0), view.nodesAt(now.wallMs), view.nodesAt(0), view.nodes()]),
+        Promise.all([networkEvents(view, 0), view.nodesAt(now.wallMs), view.nodesAt(0), view.nodes()]),
       ).resolves.toHaveLength(4);
     }
 });
 
 describe('the events of the last week', () => {
   const texts = async () =>
-    (await view.events(0, { node: other })).map(({ type, time, text }) => [
+    (await networkEvents(view, 0, { node: other })).map(({ type, time, text }) => [
       type,
       (Date.parse(time) - startMs) / 1_000,
       text,
@@ -243,7 +245,7 @@ describe('the events of the last week', () => {
   });
 
   it('have the severity of a condition', async () => {
-    expect((await view.events(0)).at(-1)).toMatchObject({ conditions: ['disk'], severity: 'critical' });
+    expect((await networkEvents(view, 0)).at(-1)).toMatchObject({ conditions: ['disk'], severity: 'critical' });
   });
 
   it('include the logged incidents, except an absence that the node has published itself', async () => {
@@ -263,7 +265,7 @@ describe('the events of the last week', () => {
     const zone = findingOf('', 'zone-unreachable:b', { subject: { type: 'zone', nodes: [third], name: 'b' } });
     const incidents = [logged(missing, -550), logged(missing, -450), logged(zone, -300)];
     const timesOf = async (type: string, node?: string) =>
-      (await view.events(0, { node, logged: incidents })).flatMap((event) =>
+      (await networkEvents(view, 0, { node, logged: incidents })).flatMap((event) =>
         event.type === type ? (Date.parse(event.time) - startMs) / 1_000 : [],
       );
     expect(await timesOf('failed')).toEqual([-600, -450]);
@@ -276,7 +278,7 @@ describe('the events of the last week', () => {
       view.addEvent({ type, node: other, name: 'plover', time, text: 'seen' });
     view.addEvent({ type: 'left', node: 'forgotten', name: 'gone', time, text: 'seen' });
     const seen = async (hasAll: boolean) =>
-      (await view.events(0, { hasAll })).flatMap(({ type, text }) => (text === 'seen' ? type : []));
+      (await networkEvents(view, 0, { hasAll })).flatMap(({ type, text }) => (text === 'seen' ? type : []));
     expect([await seen(false), await seen(true)]).toEqual([['left'], ['refused', 'left']]);
   });
 

@@ -14,7 +14,6 @@ import type {
 } from '@starling/contract';
 import { findNodes, ProblemError } from '@starling/contract';
 import type { Condition } from '@starling/telemetry/records/conditions';
-import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import type { EngineEvent, NodeId, Now, Random } from '@starling/gossip';
 import { type BundleReference, decodeBundleReferences, kinds } from '@starling/gossip/format';
@@ -22,6 +21,7 @@ import type {
   ChangeListener,
   EventSelection,
   HistorySelection,
+  IncidentMapper,
   NetworkReader,
   NodeProof,
   TimeRange,
@@ -212,8 +212,8 @@ export class NetworkState implements NetworkReader {
     return this.#past.events(fromMs, selection);
   }
 
-  incidents(logged: readonly LoggedIncident[], node?: NodeId): Promise<LoggedIncident[]> {
-    return this.#past.incidents(logged, node);
+  mapSignedIncidents<Result>(map: IncidentMapper<Result>, node?: NodeId): Promise<Result[]> {
+    return this.#past.mapSignedIncidents(map, node);
   }
 
   /** Returns when a node's alert began, by this node's clock; undefined if that alert is not firing. */
@@ -273,6 +273,10 @@ export class NetworkState implements NetworkReader {
 
   record<Value>(kind: RecordKind<Value>, id: NodeId): Value | undefined {
     return this.#table.sources.records.read(kind, id);
+  }
+
+  hasRecord(kind: number, id: NodeId): boolean {
+    return this.#table.sources.records.has(kind, id);
   }
 
   lostPeersOf(id: NodeId): readonly BundleReference[] {

@@ -15,7 +15,7 @@ import {
   type StoredBundle,
   toHex,
 } from '@starling/gossip';
-import { featureKinds, FeatureRecords } from './feature-records.js';
+import { FeatureRecords } from './feature-records.js';
 import { NodeMetrics } from './node-metrics.js';
 import type { NodeSources } from './node-sources.js';
 import { maxCalmGapMs, maxIdleGapMs } from './past/resample.js';
@@ -153,8 +153,8 @@ export class NodeRecord {
       this.records.onRestart();
     }
     if (sequence > this.#sequence) [this.#sequence, this.#via, this.#createdAtMs] = [sequence, via, nowMs - ageMs];
-    for (const kind of superseding) if (featureKinds.has(kind)) this.#sources.records.onRecord(this.id, kind);
-    for (const kind of event.dropped) if (featureKinds.has(kind)) this.#sources.records.onRecord(this.id, kind);
+    for (const kind of superseding) if (this.#sources.kinds.has(kind)) this.#sources.records.onRecord(this.id, kind);
+    for (const kind of event.dropped) if (this.#sources.kinds.has(kind)) this.#sources.records.onRecord(this.id, kind);
     if (!superseding.includes(kinds.descriptor)) return false;
     const isChanged = this.metrics.describe(bundle);
     this.records.setReadable('descriptor', isChanged !== null);

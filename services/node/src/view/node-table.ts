@@ -27,7 +27,7 @@ export class NodeTable {
 
   constructor(options: NetworkStateOptions) {
     this.options = options;
-    this.sources = new NodeSources((id) => options.bundlesOf(id));
+    this.sources = new NodeSources((id) => options.bundlesOf(id), options.kinds);
     this.metrics = this.sources.metrics;
   }
 

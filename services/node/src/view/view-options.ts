@@ -2,12 +2,15 @@ import type { Absence } from '@starling/contract';
 import type { ConnectionId, NodeId, Now, StoredBundle } from '@starling/gossip';
 import type { ConnectionStatistics } from '@starling/network';
 import type { KeyUse } from './shared-keys.js';
+import type { KnownKind } from '@starling/telemetry/records/record-kind';
 
 export interface NetworkStateOptions {
   readonly self: NodeId;
   /** The name to show for this node until it has published its own name. */
   readonly name: string;
   readonly isTelemetryOnly?: boolean;
+  /** The kinds of records that features publish. The view ignores the records of other kinds. */
+  readonly kinds: readonly KnownKind[];
   /** Unix time at which this node first started; by default the start of this process. */
   readonly firstStartedAtMs?: number | null;
   readonly clock: { now(): Now };

@@ -1,12 +1,10 @@
 /** Updates this node's picture of the network from the events of the gossip engine. */
 import { type Absence, type Agreement } from '@starling/contract';
 import { type Condition, conditionsKind } from '@starling/telemetry/records/conditions';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { recordKinds } from '@starling/monitor/record-kind-list';
+import { isDecodable, type RecordKind } from '@starling/telemetry/records/record-kind';
 import { type EngineEvent, equalBytes, type NodeId, type Now, type RejectionReason } from '@starling/gossip';
 import { Anomalies } from './anomalies.js';
 import { printableReason } from './event-timeline.js';
-import { featureKinds } from './feature-records.js';
 import { describeIsolation, Isolation } from './isolation.js';
 import type { NodeRecord } from './node-record.js';
 import { type NodeTable, podUidLabel } from './node-table.js';
@@ -37,7 +35,7 @@ export class ViewUpdater {
   /** Records rejected since the start, by reason. */
   readonly rejected: Record<string, number> = {};
   /** How many records could not be decoded since the start, by record type. */
-  readonly unreadable: Record<string, number> = Object.fromEntries(recordKinds.map(({ name }) => [name, 0]));
+  readonly unreadable: Record<string, number>;
   agreement: Agreement = { agreeing: 0, total: 0, views: 0 };
   /**
    * After its start, a node in a large network first downloads the state of the other nodes. This is when the download
@@ -55,6 +53,7 @@ export class ViewUpdater {
   constructor(table: NodeTable, recent: RecentSamples) {
     this.#table = table;
     this.#recent = recent;
+    this.unreadable = Object.fromEntries(table.options.kinds.map(({ name }) => [name, 0]));
     this.anomalies = new Anomalies(table);
     this.isolation = new Isolation(table.options.clock.now(), table.options.areSeedsRunningNodes);
   }
@@ -157,8 +156,8 @@ export class ViewUpdater {
       if (!event.kinds.includes(kind)) continue;
       const sample = node.metrics.sampleOf(kind, payload);
       if (sample !== null) this.#recent.add(origin, sample.metrics, sample.values, now.monotonicMs - ageMs, unbrokenMs);
-      const featureKind = featureKinds.get(kind);
-      if (featureKind !== undefined)
+      const featureKind = this.#table.sources.kinds.get(kind);
+      if (featureKind !== undefined && isDecodable(featureKind))
         this.#onFeatureRecord(node, featureKind, payload, previous[event.kinds.indexOf(kind)]);
     }
     // Check whether two processes use this node key, but only for other nodes. For this node's own key, the gossip

@@ -1,7 +1,6 @@
-import type { Feature, RunningFeature } from '@starling/monitor/core/feature/feature';
-import type { NoSettings } from '@starling/telemetry/feature/feature';
+import type { Feature, NoSettings, RunningFeature } from '@starling/telemetry/feature/feature';
 import { type FeatureList, listFeatures } from '@starling/telemetry/feature/feature-list';
-import type { Needs, NodeServices } from '@starling/monitor/core/feature/needs';
+import type { Needs, NodeServices } from '@starling/telemetry/feature/needs';
 import { encodeBundleReferences, kinds } from '@starling/gossip/format';
 import { expect, it } from 'vitest';
 import { bundleOf, CoreRig, firstBundleOf, toyKey } from '../../../../test/support/core-rig.js';
@@ -9,8 +8,8 @@ import { RevocationFilter } from '../../../network/src/certificates/revoked.js';
 import type { LocalMember } from '../../../network/src/local-member.js';
 import { memberOf } from '../../../network/src/member.js';
 import type { NodeBase } from './base.js';
-import { type FeatureDependencies, RunningFeatures } from './features.js';
-import { contextOf } from '../../../monitor/src/core/feature/context.fixture.js';
+import { type FeatureDependencies, featureResources, RunningFeatures } from './features.js';
+import { contextOf } from '../../../telemetry/src/feature/context.fixture.js';
 
 const [relay, stolen] = [toyKey(1, 1), toyKey(1, 2)];
 
@@ -18,12 +17,21 @@ const [relay, stolen] = [toyKey(1, 1), toyKey(1, 2)];
 async function startList(list: FeatureList<unknown, NodeServices>, rig = new CoreRig()) {
   const revoked = new RevocationFilter();
   revoked.onChange((ids) => rig.feed({ type: 'revocations-changed', revoked: ids }));
-  const base = { ...contextOf(), settings: { cluster: 'starling', telemetry: {} }, identity: { nodeId: rig.key.id } };
-  const dependencies = { member: memberOf({ engine: rig.engine, revoked } as LocalMember), certificates: {} };
+  const base = {
+    ...contextOf(),
+    settings: { cluster: 'starling' },
+    identity: { nodeId: rig.key.id },
+  } as unknown as NodeBase;
+  const member = memberOf({ engine: rig.engine, revoked } as LocalMember);
+  const dependencies = { member, certificates: {} } as FeatureDependencies;
   const running = new RunningFeatures();
   const evaluated: RunningFeature[] = [];
-  const evaluator = { add: (feature: RunningFeature, index: number) => void evaluated.splice(index, 0, feature) };
-  await running.start(list, evaluator, base as unknown as NodeBase, dependencies as unknown as FeatureDependencies);
+  await running.start(list, base, {
+    ...featureResources(base, dependencies, []),
+    view: dependencies.view,
+    evaluator: null,
+    onStarted: ({ hooks }, index) => void evaluated.splice(index, 0, hooks),
+  });
   return { running, evaluated };
 }
 
@@ -58,9 +66,11 @@ it('a node does not start if its list forgets to start a feature', async () => {
 
 it('a feature gets the context and its own needs, and no other service', async () => {
   let members: string[] = [];
-  const needy: Feature<NoSettings, Needs<'dial'>> = { start: (context) => ((members = Object.keys(context)), {}) };
-  await startList(listFeatures({ needy }, async (start, { dial }: NodeServices) => (await start.needy({ dial }), {})));
-  expect(members.sort()).toEqual([...Object.keys(contextOf()), 'dial'].sort());
+  const needy: Feature<NoSettings, Needs<'setSeeds'>> = { start: (context) => ((members = Object.keys(context)), {}) };
+  await startList(
+    listFeatures({ needy }, async (start, { setSeeds }: NodeServices) => (await start.needy({ setSeeds }), {})),
+  );
+  expect(members.sort()).toEqual([...Object.keys(contextOf()), 'setSeeds'].sort());
 });
 
 it.each(['listed', 'forgotten'])('a %s node counts as revoked for the features if only its key is', async (state) => {

@@ -1,22 +1,23 @@
 /** Starts a list of features, and passes them what happens in the node. */
 import type { RouteHandlers } from '@starling/contract';
-import { recordKinds } from '@starling/monitor/record-kind-list';
-import type { FeatureContext, RunningFeature } from '@starling/monitor/core/feature/feature';
-import { FeatureStartError, type Reading } from '@starling/telemetry/feature/feature';
+import {
+  type FeatureContext,
+  FeatureStartError,
+  type Reading,
+  type RunningFeature,
+} from '@starling/telemetry/feature/feature';
 import type { FeatureList, ListedFeature, ListOffers } from '@starling/telemetry/feature/feature-list';
-import type { NodeServices } from '@starling/monitor/core/feature/needs';
+import type { NodeServices } from '@starling/telemetry/feature/needs';
 import { RecordPublisher } from '@starling/telemetry/records/record-publisher';
 import { SeriesRecorder } from '@starling/telemetry/series/series-recorder';
 import type { EngineEvent, Now } from '@starling/gossip';
 import { StartError } from '@starling/network';
-import { formatHostPort } from '@starling/runtime';
 import type { Registry } from '@starling/http';
-import { type IsolatedParts, startIsolated } from '../isolated-feature.js';
+import { type IsolatedFeature, type IsolatedParts, startIsolated } from '../isolated-feature.js';
 import type { NodeBase } from './base.js';
 import type { OpenCertificates } from './certificates.js';
 import type { Gossip } from './gossip.js';
-import { clusterOf } from './kubernetes.js';
-import { linksOf } from './links.js';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 
 export interface FeatureDependencies extends Pick<Gossip, 'member' | 'view'> {
   readonly certificates: OpenCertificates;
@@ -24,9 +25,16 @@ export interface FeatureDependencies extends Pick<Gossip, 'member' | 'view'> {
   readonly labels: FeatureContext['self']['labels'];
 }
 
-/** The part of the node that runs the finders of the features. */
-interface Evaluator {
-  add(feature: RunningFeature, index: number): void;
+/** What the features get from the node. The monitor adds members to both objects. */
+export interface FeatureResources<Services = NodeServices> {
+  readonly context: Omit<FeatureContext, keyof IsolatedParts>;
+  readonly services: Services;
+}
+
+interface StartOptions<Evaluator, Services> extends FeatureResources<Services>, Pick<Gossip, 'view'> {
+  readonly evaluator: Evaluator;
+  /** Called for each feature that has started, with its position among the started features. */
+  readonly onStarted?: (feature: IsolatedFeature, index: number) => void;
 }
 
 export class RunningFeatures {
@@ -37,33 +45,26 @@ export class RunningFeatures {
   readonly #recorder = new SeriesRecorder();
 
   /** @throws StartError */
-  async start<Used extends Evaluator>(
-    list: FeatureList<Used, NodeServices>,
-    evaluator: Used,
-    base: NodeBase,
-    dependencies: FeatureDependencies,
+  async start<Evaluator, Services>(
+    list: FeatureList<Evaluator, Services>,
+    { clock, scheduler, storage, log }: NodeBase,
+    { context, services, view, evaluator, onStarted }: StartOptions<Evaluator, Services>,
   ): Promise<ListOffers> {
-    const { identity, clock, scheduler, storage, log } = base;
-    const publisher = new RecordPublisher({
-      kinds: recordKinds,
-      submit: (records) => dependencies.member.submit({ type: 'records-submitted', records }),
-    });
-    const context = featureContext(base, dependencies, publisher);
     const names = Object.keys(list.features);
     const started = new Set<string>();
     const startOne = async (name: string, feature: ListedFeature, needs?: object): Promise<object> => {
-      const options = { name, self: identity.nodeId, clock, scheduler, storage, log, fallbacks: feature.fallbacks };
+      const options = { name, clock, scheduler, storage, log, fallbacks: feature.fallbacks };
       // `listFeatures` has checked the needs against the type of this feature.
-      const running = await startIsolated(
+      const isolated = await startIsolated(
         (parts) => feature.start({ ...context, ...parts, ...needs } as never),
         options,
       );
       started.add(name);
       const index = names.filter((other) => started.has(other)).indexOf(name);
-      this.#running.splice(index, 0, running);
+      this.#running.splice(index, 0, isolated.hooks);
       this.#listening = this.#running.filter(({ onEvent }) => onEvent !== undefined);
-      evaluator.add(running, index);
-      return running.offers;
+      onStarted?.(isolated, index);
+      return isolated.hooks.offers;
     };
     const starters = Object.fromEntries(
       Object.entries(list.features).map(([name, feature]) => [
@@ -71,14 +72,13 @@ export class RunningFeatures {
         (needs?: object) => startOne(name, feature, needs),
       ]),
     );
-    const services = nodeServices(base, dependencies, publisher, this.#running);
     const offers = await list.connect(starters, services, evaluator).catch((error: unknown) => {
       throw error instanceof FeatureStartError ? new StartError(error.message) : error;
     });
     const forgotten = names.find((name) => !started.has(name));
     if (forgotten !== undefined)
       throw new Error(`The feature "${forgotten}" is listed, but its list does not start it.`);
-    if (offers.ownLongHistory !== undefined) dependencies.view.provideOwnLongHistory(offers.ownLongHistory);
+    if (offers.ownLongHistory !== undefined) view.provideOwnLongHistory(offers.ownLongHistory);
     return offers;
   }
 
@@ -106,11 +106,27 @@ export class RunningFeatures {
   }
 }
 
+/** @param kinds all kinds of records that the features may publish */
+export function featureResources(
+  base: NodeBase,
+  dependencies: FeatureDependencies,
+  kinds: readonly RecordKind[],
+): FeatureResources {
+  const publisher = new RecordPublisher({
+    kinds,
+    submit: (records) => dependencies.member.submit({ type: 'records-submitted', records }),
+  });
+  return {
+    context: featureContext(base, dependencies, publisher),
+    services: nodeServices(base, dependencies, publisher),
+  };
+}
+
 function featureContext(
   base: NodeBase,
   { member, view, certificates, labels }: FeatureDependencies,
   { publish, blindSpots }: RecordPublisher,
-): Omit<FeatureContext, keyof IsolatedParts> {
+): FeatureResources['context'] {
   const { settings, identity, version, clock, random, log } = base;
   const { name, cluster } = settings;
   return {
@@ -127,11 +143,7 @@ function featureContext(
       renewalObstacle: certificates.renewalObstacle,
       startError: () => member.state.startError(),
     },
-    machine: {
-      ...base.machine,
-      cluster: (daemonSet) => clusterOf(base, daemonSet),
-      apiServer: base.kubernetesApi?.apiServerProbe(),
-    },
+    machine: base.machine,
     network: view,
     publish,
     blindSpots,
@@ -144,33 +156,20 @@ function featureContext(
 
 function nodeServices(
   base: NodeBase,
-  { member, view, certificates, registry }: FeatureDependencies,
+  { member, view, registry }: FeatureDependencies,
   { blindSpots }: RecordPublisher,
-  running: readonly RunningFeature[],
 ): NodeServices {
-  const { settings } = base;
   const { records, state } = member;
   return {
     isWatched: () => state.isWatched(),
     nodesWithout: (kindOrCapability) => records.nodesWithout(kindOrCapability),
     startBlindSpots: (surroundings, saved) => blindSpots.start(surroundings, saved),
     history: (range, only) => view.history(range, only),
-    withSignedIncidents: (logged) => view.incidents(logged),
-    explanations: (...condition) => running.flatMap((feature) => feature.explainCondition?.(...condition) ?? []),
-    retire: (nodes) => member.submit({ type: 'members-dismissed', nodes }),
     retireSelf: () => member.submit({ type: 'retirement-planned' }),
     isRevoked: (id) => records.isRevoked(id),
-    removalOf: (id) => (records.isRevoked(id) ? 'revoked' : records.departureOf(id)),
     setRevoked: (revoked) => member.submit({ type: 'revocations-signed', revoked }),
     setSeeds: (list) => member.submit({ type: 'seeds-signed', list }),
     dependentPeers: () => state.statistics().dependentPeers,
-    dial: (host) =>
-      member.submit({ type: 'dial-wanted', address: formatHostPort({ host, port: settings.listen.port }) }),
-    lookForCause: (subjects) => running.forEach((feature) => feature.lookForCause?.(subjects)),
-    probes: base.probes,
-    links: linksOf(base, member, certificates),
-    connections: () => ({ isBehindRouter: state.statistics().isBehindRouter, peers: view.peers() }),
-    openReceiverTransport: base.openReceiverTransport,
     storage: base.storage,
     blockStorage: base.blockStorage,
     beginLongLoop: base.beginLongLoop,

@@ -1,5 +1,4 @@
-/** Makes the monitor the application of a member of the network, and builds the view from the member's events. */
-import { recordKinds } from '@starling/monitor/record-kind-list';
+/** Makes this node the application of a member of the network, and builds the view from the member's events. */
 import { longKinds } from '@starling/telemetry/history/format/long-recap';
 import type { EngineEvent, Now } from '@starling/gossip';
 import { type Application, type CertificateSource, createMember, type Member } from '@starling/network';
@@ -10,8 +9,10 @@ import type { Settings } from '../own-settings.js';
 import { NetworkState } from '../view/network-state.js';
 import type { NodeBase } from './base.js';
 import { startKubernetes } from './kubernetes.js';
+import type { KnownKind } from '@starling/telemetry/records/record-kind';
 
 export interface GossipOptions {
+  readonly kinds: readonly KnownKind[];
   readonly certificates: CertificateSource;
   readonly labels: Settings['labels'];
   readonly sample: Application['sample'];
@@ -30,11 +31,12 @@ export interface Gossip {
 
 export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
   const { settings, identity, version, clock, random, log } = base;
-  const { certificates, labels } = options;
+  const { kinds, certificates, labels } = options;
   const view: NetworkState = new NetworkState({
     self: identity.nodeId,
     name: settings.name,
     isTelemetryOnly: settings.isTelemetryOnly,
+    kinds,
     firstStartedAtMs: identity.keyCreatedAtMs,
     clock,
     sampleIntervalMs: () => member.state.sampleIntervalMs(),
@@ -76,8 +78,8 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
     {
       // The sampler adds the metrics before the first sample.
       descriptor: { name: settings.name, version, labels },
-      understoodKinds: recordKinds.map(({ number }) => number),
-      kindRoles: new Map(recordKinds.flatMap(({ number, role }) => (role === undefined ? [] : [[number, role]]))),
+      understoodKinds: kinds.map(({ number }) => number),
+      kindRoles: new Map(kinds.flatMap(({ number, role }) => (role === undefined ? [] : [[number, role]]))),
       longHistoryKinds: Object.values(longKinds).map(({ number }) => number),
       answersQuestions: !settings.isTelemetryOnly,
       nodes: () => view.remembered(random),

@@ -1,6 +1,5 @@
 /** The optional use of the Kubernetes API. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Cluster } from '@starling/monitor/platform/kubernetes/cluster';
 import type { Kubernetes, KubernetesApi } from '../kubernetes/kubernetes.js';
 import type { Settings } from '../own-settings.js';
 import type { NetworkState } from '../view/network-state.js';
@@ -39,27 +38,7 @@ export async function readNodeLabels(base: NodeBase): Promise<() => Settings['la
   return () => present;
 }
 
-/** `daemonSet` is `namespace/name`. Null for a node that does not know its machine. */
-export function clusterOf(
-  { settings, log, clock, random, kubernetesApi }: NodeBase,
-  daemonSet: string,
-): Cluster | null {
-  if (settings.machine === null || kubernetesApi === null) return null;
-  const [namespace = '', name = ''] = daemonSet.split('/');
-  const nowMs = (): number => clock.now().monotonicMs;
-  const namespaces = settings.permittedNamespaces ?? undefined;
-  return kubernetesApi.cluster({
-    namespace,
-    daemonSet: name,
-    machine: settings.machine,
-    namespaces,
-    nowMs,
-    random,
-    onErrorChanged: watchErrorLogger(log),
-  });
-}
-
-function watchErrorLogger(log: NodeBase['log']): (resource: string, error: string | null) => void {
+export function watchErrorLogger(log: NodeBase['log']): (resource: string, error: string | null) => void {
   return (resource, error) =>
     error === null
       ? log.info({ resource }, 'The Kubernetes API can be watched again')

@@ -14,6 +14,7 @@ import { NetworkState } from '../view/network-state.js';
 import type { NodeBase } from './base.js';
 import type { Measuring } from './measuring.js';
 import type { Api } from '../api/api-types.js';
+import type { KnownKind } from '@starling/telemetry/records/record-kind';
 
 export interface StartedParts {
   readonly view: NetworkState;
@@ -40,12 +41,13 @@ export class MetricsEndpoint {
   readonly #rhythm = new ScrapeRhythm();
   #started: StartedParts | null = null;
 
-  constructor(base: NodeBase) {
+  constructor(base: NodeBase, kinds: readonly KnownKind[]) {
     const { settings, identity, clock, version, logLinesDropped } = base;
     this.#base = base;
     this.#emptyView = new NetworkState({
       self: identity.nodeId,
       name: settings.name,
+      kinds,
       clock,
       sampleIntervalMs: () => settings.sampleIntervalMs,
       bundlesOf: () => [],

@@ -1,16 +1,17 @@
-/** The difference between a full node (monitor.ts) and a node with telemetry only (telemetry-only.ts). */
+/** The difference between a full node (monitor/monitor.ts) and a node with telemetry only (telemetry-only.ts). */
 import type { ListOffers } from '@starling/telemetry/feature/feature-list';
 import type { EngineEvent, Now } from '@starling/gossip';
 import type { FindingsReader } from '../network-reader.js';
 import type { NodeBase } from './base.js';
 import type { FeatureDependencies, RunningFeatures } from './features.js';
-import type { NodeResources } from './resources.js';
+import type { KnownKind } from '@starling/telemetry/records/record-kind';
+import type { ApiOptions } from '../api/api-types.js';
 
 export type OnStop = (stop: () => Promise<void> | void) => void;
 
 export interface NodeMode {
-  /** Returns the real clients with which features send probes and messages. */
-  readonly openClients: (version: string) => Pick<NodeResources, 'probes' | 'openReceiverTransport'>;
+  /** The kinds of records that the node announces. */
+  readonly kinds: readonly KnownKind[];
   /** Starts the features, and the parts that evaluate them. @throws StartError */
   readonly start: (
     base: NodeBase,
@@ -20,7 +21,7 @@ export interface NodeMode {
   ) => Promise<RunningMode>;
 }
 
-export interface RunningMode extends Pick<ListOffers, 'checks'> {
+export interface RunningMode extends Pick<ListOffers, 'checks'>, Pick<ApiOptions, 'monitorHandlers'> {
   readonly findings: FindingsReader;
   /** Called for each event of the engine, after the features. */
   readonly onEvent?: (event: EngineEvent, now: Now) => void;

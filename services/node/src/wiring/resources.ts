@@ -1,6 +1,6 @@
 /** The settings, identity, clock and files from which the parts of a node are built. */
 import type { Machine } from '@starling/telemetry/machine/machine';
-import type { NodeServices } from '@starling/monitor/core/feature/needs';
+import type { NodeServices } from '@starling/telemetry/feature/needs';
 import type { Log } from '@starling/runtime';
 import type { MemberResources } from '@starling/network';
 import type { KubernetesApi } from '../kubernetes/kubernetes.js';
@@ -23,7 +23,7 @@ export interface ProcessContext {
   readonly stopping: AbortSignal;
 }
 
-type ProcessServices = Pick<NodeServices, 'probes' | 'storage' | 'blockStorage' | 'openReceiverTransport'>;
+type ProcessServices = Pick<NodeServices, 'storage' | 'blockStorage'>;
 type MemberParts = Pick<MemberResources, 'identity' | 'clock' | 'scheduler' | 'random'>;
 
 export interface NodeResources extends ProcessContext, ProcessServices, MemberParts {

@@ -83,6 +83,16 @@ export interface RecordKind<Value = unknown> {
   readonly nodeField?: string;
 }
 
+/**
+ * A kind that a node announces. A node with telemetry only knows the monitor's kinds by name and number, and so decodes
+ * such a record only for a reader who brings the whole kind.
+ */
+export type KnownKind = RecordKind | Pick<RecordKind, 'name' | 'number' | 'role'>;
+
+export function isDecodable(kind: KnownKind): kind is RecordKind {
+  return 'decode' in kind;
+}
+
 export type Publish = <Value>(kind: RecordKind<Value>, value: Value, options?: PublishOptions) => void;
 
 /** Without an option, a changed value is sent with the node's next measurement. */

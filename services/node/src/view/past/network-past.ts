@@ -1,20 +1,15 @@
 /** Answers queries about the past of the network, from the history that each node has published about itself. */
 import {
-  groupByEach,
   type HistorySeries,
   mainMetrics,
   type NodeSummary,
   selectMetrics,
   type TimelineEvent,
 } from '@starling/contract';
-import { eventsOfIncident, startTypeOf } from '@starling/monitor/core/incidents/events';
 import type { Incident } from '@starling/telemetry/history/format/recap';
-import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
-import { recordedIncidents } from '@starling/monitor/recorded-incidents';
-import { withdrawalsKind } from '@starling/monitor/core/rules/withdrawals';
 import type { NodeId, Now } from '@starling/gossip';
 import { flatMapInSlices } from '@starling/runtime';
-import type { EventSelection, HistorySelection, TimeRange } from '../../network-reader.js';
+import type { EventSelection, HistorySelection, IncidentMapper, TimeRange } from '../../network-reader.js';
 import type { NodeRecord } from '../node-record.js';
 import type { NodeTable } from '../node-table.js';
 import { isLongRange, longMetricsOf, type LongRecapReader } from './long-past.js';
@@ -32,7 +27,6 @@ const sampleMargin = 12;
 /** Maximum number of events in one response. The newest events are kept. */
 const maxEvents = 5_000;
 
-const outageTypes: ReadonlySet<TimelineEvent['type']> = new Set(['suspect', 'failed', 'left']);
 /** Neither the incident log nor a published history has these events. Only this node's stream has them. */
 const unrecordedTypes: ReadonlySet<TimelineEvent['type']> = new Set([
   'forgotten',
@@ -102,26 +96,13 @@ export class NetworkPast {
     return node && this.#historyOf(node).conditionStartMs(conditionId, this.#table.options.clock.now());
   }
 
-  /**
-   * Returns the one list of the past, for all nodes or for the node `only`: this node's incident log (`logged`), and the
-   * incidents in the nodes' published histories that the log lacks.
-   */
-  async incidents(logged: readonly LoggedIncident[], only?: NodeId): Promise<LoggedIncident[]> {
+  mapSignedIncidents<Result>(map: IncidentMapper<Result>, only?: NodeId): Promise<Result[]> {
     const now = this.#table.options.clock.now();
-    const loggedByNode = groupByEach(logged, ({ finding }) => finding.subject.nodes);
-    const recorded = await flatMapInSlices(this.#select(only), (node) =>
-      recordedIncidents(
-        node,
-        this.#historyOf(node).incidents(now),
-        loggedByNode.get(node.id) ?? [],
-        node.records.read(withdrawalsKind),
-      ),
-    );
-    return [...(only === undefined ? logged : (loggedByNode.get(only) ?? [])), ...recorded];
+    return flatMapInSlices(this.#select(only), (node) => map(node, this.#historyOf(node).incidents(now)));
   }
 
-  /** Returns the incidents, stops and starts since the Unix time `fromMs` as events, oldest first. */
-  async events(fromMs: number, { logged = [], node: only, hasAll = false }: EventSelection): Promise<TimelineEvent[]> {
+  /** Returns the stops, starts and other selected events since the Unix time `fromMs`, oldest first. */
+  async events(fromMs: number, { node: only, hasAll = false, moreEvents }: EventSelection): Promise<TimelineEvent[]> {
     const now = this.#table.options.clock.now();
     const seen = this.#table.timeline.events.filter(({ node }) => only === undefined || node === only);
     const outagesByNode = new Map<NodeId | null, readonly Incident[]>();
@@ -131,12 +112,7 @@ export class NetworkPast {
       outagesByNode.set(node.id, outages);
       return lifecycleEvents(node, outages, history.restarts(now));
     });
-    // A node's own record of an outage replaces the incident, because the record also gives the reason.
-    const incidents = (await this.incidents(logged, only)).filter(
-      (incident) =>
-        !outageTypes.has(startTypeOf(incident)) ||
-        !isDuringOutage(outagesByNode.get(incident.finding.node) ?? [], incident.startMs),
-    );
+    const more = (await moreEvents?.((node, atMs) => isDuringOutage(outagesByNode.get(node) ?? [], atMs))) ?? [];
     const isUnrecorded = ({ type, node, time }: TimelineEvent): boolean => {
       if (type !== 'joined' && type !== 'left') return hasAll && unrecordedTypes.has(type);
       // At startup, every other node appears to join. Drop that event if the node's recap has its real start time.
@@ -144,7 +120,7 @@ export class NetworkPast {
       if (type === 'joined' && known !== undefined && this.#historyOf(known).recap(now) !== null) return false;
       return !isNearOutage(outagesByNode.get(node) ?? [], Date.parse(time));
     };
-    return [...incidents.flatMap(eventsOfIncident), ...stopsAndStarts, ...seen.filter(isUnrecorded)]
+    return [...more, ...stopsAndStarts, ...seen.filter(isUnrecorded)]
       .map((event) => ({ event, atMs: Date.parse(event.time) }))
       .filter(({ atMs }) => atMs >= fromMs)
       .sort((a, b) => a.atMs - b.atMs)

@@ -1,0 +1,108 @@
+/** Starts the features of the monitor, with the context and the services that telemetry alone does not need. */
+import { performance } from 'node:perf_hooks';
+import type { OwnMachine, RunningFeature } from '@starling/monitor/core/feature/feature';
+import type { Links } from '@starling/monitor/core/feature/links';
+import type { NodeServices } from '@starling/monitor/core/feature/needs';
+import type { ExceptionSwitch } from '@starling/monitor/core/findings/exceptions';
+import type { Findings } from '@starling/monitor/core/findings/findings';
+import { nodeFeatures } from '@starling/monitor/node-features';
+import type { Cluster } from '@starling/monitor/platform/kubernetes/cluster';
+import { recordKinds } from '@starling/monitor/record-kind-list';
+import type { CertificateSource, Member } from '@starling/network';
+import { formatHostPort } from '@starling/runtime';
+import type { FeatureList, ListOffers } from '@starling/telemetry/feature/feature-list';
+import type { NodeServices as TelemetryServices } from '@starling/telemetry/feature/needs';
+import { guardedHooksOf } from './guarded-hooks.js';
+import { networkIncidents } from './network-incidents.js';
+import type { Watchers } from '../kubernetes/watchers.js';
+import type { NodeBase } from '../wiring/base.js';
+import { type FeatureDependencies, featureResources, type RunningFeatures } from '../wiring/features.js';
+import { watchErrorLogger } from '../wiring/kubernetes.js';
+
+/** What only the monitor uses of the outside world. The virtual fleet (test/fleet) replaces these parts. */
+export interface MonitorResources extends Pick<NodeServices, 'probes' | 'openReceiverTransport'> {
+  /** Null if the node does not use the Kubernetes API. */
+  readonly watchers: Watchers | null;
+  /** Only the search for wrong answers sets this switch. Without it, all exceptions of the logic of causes apply. */
+  readonly exceptions?: ExceptionSwitch;
+  /** Replaces the list of features. The search wraps each feature, to record the inputs of the logic of causes. */
+  readonly features?: FeatureList<Findings, NodeServices>;
+}
+
+export type MonitorBase = NodeBase & MonitorResources;
+
+/** @throws StartError */
+export function startFeatures(
+  base: MonitorBase,
+  features: RunningFeatures,
+  dependencies: FeatureDependencies,
+  findings: Findings,
+): Promise<ListOffers> {
+  const { context, services } = featureResources(base, dependencies, recordKinds);
+  const machine: OwnMachine = {
+    ...context.machine,
+    cluster: (daemonSet) => clusterOf(base, daemonSet),
+    apiServer: base.watchers?.apiServerProbe(),
+  };
+  const running: RunningFeature[] = [];
+  return features.start(base.features ?? nodeFeatures, base, {
+    context: { ...context, machine },
+    services: { ...services, ...monitorServices(base, dependencies, running) },
+    view: dependencies.view,
+    evaluator: findings,
+    onStarted: (isolated, index) => {
+      const hooks = guardedHooksOf(isolated, base.identity.nodeId);
+      running.splice(index, 0, hooks);
+      findings.add(hooks, index);
+    },
+  });
+}
+
+function monitorServices(
+  base: MonitorBase,
+  { member, view, certificates }: FeatureDependencies,
+  running: readonly RunningFeature[],
+): Omit<NodeServices, keyof TelemetryServices> {
+  const { settings, probes, openReceiverTransport } = base;
+  const { records, state } = member;
+  return {
+    withSignedIncidents: (logged) => networkIncidents(view, logged),
+    explanations: (...condition) => running.flatMap((feature) => feature.explainCondition?.(...condition) ?? []),
+    retire: (nodes) => member.submit({ type: 'members-dismissed', nodes }),
+    removalOf: (id) => (records.isRevoked(id) ? 'revoked' : records.departureOf(id)),
+    dial: (host) =>
+      member.submit({ type: 'dial-wanted', address: formatHostPort({ host, port: settings.listen.port }) }),
+    lookForCause: (subjects) => running.forEach((feature) => feature.lookForCause?.(subjects)),
+    probes,
+    links: linksOf(base, member, certificates),
+    connections: () => ({ isBehindRouter: state.statistics().isBehindRouter, peers: view.peers() }),
+    openReceiverTransport,
+  };
+}
+
+/** `daemonSet` is `namespace/name`. Returns null for a node that does not know its machine. */
+function clusterOf({ settings, log, clock, random, watchers }: MonitorBase, daemonSet: string): Cluster | null {
+  if (settings.machine === null || watchers === null) return null;
+  const [namespace = '', name = ''] = daemonSet.split('/');
+  return watchers.cluster({
+    namespace,
+    daemonSet: name,
+    machine: settings.machine,
+    namespaces: settings.permittedNamespaces ?? undefined,
+    nowMs: () => clock.now().monotonicMs,
+    random,
+    onErrorChanged: watchErrorLogger(log),
+  });
+}
+
+/** Gives the features the measurements and probes of the transport. */
+function linksOf({ settings, platform }: NodeBase, member: Member, certificates: CertificateSource): Links {
+  const options = { ...settings.listen, certificates: certificates.current };
+  return {
+    read: (connection) => member.connections.readLink(connection),
+    requestEcho: (connection) => member.submit({ type: 'echo-wanted', connection }),
+    probe: (address, type, onResult) => void platform.probePath(address, type, options).then(onResult),
+    isDiscovered: (address) => member.state.isDiscovered(address),
+    busyMs: () => performance.eventLoopUtilization().active,
+  };
+}
