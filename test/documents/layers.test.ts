@@ -27,6 +27,8 @@ const featureOf = (file: string): string => file.split('/').slice(0, 2).join('/'
 
 /** Returns the floor of a file. The six areas share one floor, and the lists that register them are above it. */
 function floorOf(file: string): number {
+  // The watchers load the Kubernetes client, so only the node imports them, on demand.
+  if (folderOf(file) === 'watchers') return lowerFolders.length + 2;
   if (folderOf(file) === '') return lowerFolders.length + 1;
   return areas.includes(folderOf(file)) ? lowerFolders.length : lowerFolders.indexOf(folderOf(file));
 }
@@ -63,9 +65,9 @@ it.each([
   expect(brokenRuleOf(importer, imported)).toBe(rule);
 });
 
-it('the features have no other folders than the six areas and the three shared folders', () => {
+it('the features have no other folders than the six areas, the three shared folders and the watchers', () => {
   const folders = readdirSync(sources, { withFileTypes: true }).filter((entry) => entry.isDirectory());
-  expect(folders.map(({ name }) => name).sort()).toEqual([...areas, ...lowerFolders].sort());
+  expect(folders.map(({ name }) => name).sort()).toEqual([...areas, ...lowerFolders, 'watchers'].sort());
 });
 
 it('no file of the features imports upwards or sideways, not even a type', () => {

@@ -9,10 +9,10 @@ import { exitCodes } from '../../services/network/src/errors.js';
 import {
   createMetrics as createNodeMetrics,
   type MetricsSources as NodeSources,
-} from '../../services/node/src/metrics/metrics.js';
+} from '../../services/telemetry/src/prometheus/process-metrics.js';
 import { defaultRules, type Rules } from '../../services/monitor/src/core/rules/rules.js';
-import { networkExposition } from '../../services/node/src/metrics/network-exposition.js';
-import { settingDefinitions } from '../../services/node/src/settings.js';
+import { networkExposition } from '../../services/telemetry/src/prometheus/network-exposition.js';
+import { settingDefinitions } from '../../services/node/src/monitor/settings.js';
 import {
   createGatewayMetrics,
   type GatewayMetricsSources as GatewaySources,

@@ -7,7 +7,7 @@ import type { TlsCertificates } from '@starling/runtime/certificates';
 import { afterEach, beforeAll, beforeEach } from 'vitest';
 import WebSocket from 'ws';
 import { startApi } from '../../services/node/src/api/api.js';
-import { NetworkState } from '../../services/node/src/view/network-state.js';
+import { NetworkState } from '../../services/telemetry/src/view/network-state.js';
 import { type IssuedLeaf, type TestAuthority, createTestAuthority } from './authority.js';
 import { FakeCore } from './fake-core.js';
 import { sendRequest } from './http-response.js';

@@ -7,7 +7,7 @@ import { eventually } from '../../../test/support/eventually.js';
 import { composeNode } from './compose.js';
 import { Driver } from '../../network/src/driver/driver.js';
 import { createLog } from '@starling/runtime';
-import { readSettings } from './settings.js';
+import { readSettings } from './monitor/settings.js';
 
 // Unit tests share their workers. A module that an earlier file has loaded would not see the mock.
 vi.hoisted(() => vi.resetModules());

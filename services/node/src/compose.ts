@@ -50,7 +50,7 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
     else context.log.warn(`The node runs, but cannot save its incarnation: ${error.message}`);
   });
   try {
-    const monitor = settings.isTelemetryOnly ? null : await import('./monitor.js');
+    const monitor = settings.isTelemetryOnly ? null : await import('./monitor/monitor.js');
     const clock = systemClock;
     const kubernetesApi = await openKubernetesApi(settings);
     const mode = (await monitor?.openMonitorMode(version, kubernetesApi)) ?? telemetryOnlyMode;

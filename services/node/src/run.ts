@@ -24,7 +24,7 @@ async function main(): Promise<void> {
   const args = process.argv.slice(2);
   // The monitor loads before V8's flags change, because V8 rejects the code cache of other flags.
   const needsMonitor = args.includes('--help') || !asksForTelemetryOnly(process.env, args);
-  const monitor = needsMonitor ? await import('./monitor.js') : null;
+  const monitor = needsMonitor ? await import('./monitor/monitor.js') : null;
   const help = monitor && settingsHelp(monitor.settingDefinitions, args);
   if (help !== null) return void process.stdout.write(help);
   const v8Tuning = new V8Tuning();

@@ -10,7 +10,7 @@ import { type Environment, readSettingsWith, type Settings } from './own-setting
 import type { NodeMode } from './wiring/mode.js';
 import type { Now } from '@starling/gossip';
 import { telemetryKinds } from '@starling/telemetry/telemetry-kinds';
-import type { NetworkReader } from './network-reader.js';
+import type { NetworkReader } from '@starling/telemetry/view/network-reader';
 import type { MonitorHandlers } from './api/api-types.js';
 import { monitorKindNumbers } from './monitor-kind-numbers.js';
 import { featureResources } from './wiring/features.js';

@@ -10,8 +10,8 @@ import { meshFindings } from '../../../services/monitor/src/members/links/findin
 import { mergeLostPlaces } from '../../../services/monitor/src/members/presence/lost-places.js';
 import type { SettledVerdict } from '../../../services/monitor/src/members/links/verdicts.js';
 import { findingsOf } from '../../../services/monitor/src/status-findings.js';
-import { selectFindings } from '../../../services/node/src/metrics/finding-selection.js';
-import { machineExposition, networkExposition } from '../../../services/node/src/metrics/network-exposition.js';
+import { selectFindings } from '../../../services/telemetry/src/prometheus/finding-selection.js';
+import { machineExposition, networkExposition } from '../../../services/telemetry/src/prometheus/network-exposition.js';
 import { findingOf } from '../../support/findings.js';
 import { alertNameOf } from '../../../services/monitor/src/alerting/notifications/alert-name.js';
 import { findObject, has, helmSkipReason, objects, root, run } from './helm.js';

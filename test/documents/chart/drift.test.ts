@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { linkReadings } from '../../../services/monitor/src/members/links/node.js';
 import { linksKind } from '../../../services/monitor/src/members/links/record.js';
-import { familyName } from '../../../services/node/src/metrics/prometheus-names.js';
+import { familyName } from '../../../services/telemetry/src/prometheus/prometheus-names.js';
 import { Machine, telemetryAt } from '../../../services/telemetry/src/measuring/machine.fixture.js';
 import { metricNames, programMetrics } from '../tables.js';
 import { chart, root, run, template, helmSkipReason } from './helm.js';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { monitorSettingNames } from '../../../services/node/src/monitor-setting-names.js';
-import { readSettings } from '../../../services/node/src/settings.js';
+import { readSettings } from '../../../services/node/src/monitor/settings.js';
 import {
   chart,
   environmentOf,

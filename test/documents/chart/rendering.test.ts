@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { currentVersion } from '../../processes/compatibility/releases.js';
 import { readRules } from '../../../services/monitor/src/core/rules/rules-file.js';
-import { readSettings } from '../../../services/node/src/settings.js';
+import { readSettings } from '../../../services/node/src/monitor/settings.js';
 import { readGatewaySettings } from '../../../services/gateway/src/settings.js';
 import { gatewayLimits } from '../../../services/gateway/src/gateway-limits.js';
 import {

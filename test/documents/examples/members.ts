@@ -32,7 +32,7 @@ import { revokedFinding } from '../../../services/monitor/src/members/revocation
 import { lostSendersKind } from '../../../services/monitor/src/alerting/notifications/lost-senders-record.js';
 import { notificationsKind } from '../../../services/monitor/src/records/notification-records.js';
 import { restartsKind } from '../../../services/telemetry/src/records/restarts.js';
-import { startIsolated } from '../../../services/node/src/isolated-feature.js';
+import { startIsolated } from '../../../services/telemetry/src/feature/isolation.js';
 import {
   clientId,
   machineId,
@@ -47,7 +47,7 @@ import {
   viewOf,
 } from './scene.js';
 import { MemoryDirectory, VirtualTime } from '../../../services/telemetry/src/feature/virtual-time.fixture.js';
-import { guardedHooksOf } from '../../../services/node/src/monitor/guarded-hooks.js';
+import { guardedHooksOf } from '../../../services/monitor/src/core/feature/guarded-hooks.js';
 import type { RunningFeature } from '../../../services/monitor/src/core/feature/feature.js';
 
 const lost = { state: 'failed', missingSince: since, ageSeconds: 600 } as const;

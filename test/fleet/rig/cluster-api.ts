@@ -2,8 +2,8 @@
 import type { ApiServerProbe } from '@starling/monitor/platform/kubernetes/api-server';
 import type { Cluster, ClusterSnapshot } from '@starling/monitor/platform/kubernetes/cluster';
 import type { Probes } from '@starling/monitor/platform/probes/probes';
-import { machineOf } from '../../../services/node/src/kubernetes/cluster.js';
-import { readMachineLabels } from '../../../services/node/src/kubernetes/machine-labels.js';
+import { machineOf } from '../../../services/monitor/src/watchers/cluster.js';
+import { readMachineLabels } from '../../../services/telemetry/src/kubernetes/machine-labels.js';
 import type { MadeUpCluster } from './cluster.js';
 import { ControllerCounts } from './controller-counts.js';
 import { backendAddress, controllerAddress } from './ingress.js';

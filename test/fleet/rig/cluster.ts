@@ -10,8 +10,8 @@ import type {
   DeclaredObject,
 } from '@starling/monitor/platform/kubernetes/cluster';
 import type { Labels, PodState, WorkloadPod } from '@starling/monitor/platform/kubernetes/pods';
-import { declarationOfWorkload, declaredService } from '../../../services/node/src/kubernetes/declarations.js';
-import { warningOf } from '../../../services/node/src/kubernetes/workloads.js';
+import { declarationOfWorkload, declaredService } from '../../../services/monitor/src/watchers/declarations.js';
+import { warningOf } from '../../../services/monitor/src/watchers/workloads.js';
 import { recorded } from '../../support/recorded-cluster.js';
 import { withCluster } from './cluster-api.js';
 import { MadeUpCronJob } from './cron-job.js';

@@ -5,10 +5,10 @@ import type { ClusterNetworkPolicy } from '@starling/monitor/platform/kubernetes
 import type { ClusterRoute, RoutedService, RouteSnapshot } from '@starling/monitor/platform/kubernetes/routes';
 import type { DeclaredObject } from '@starling/monitor/platform/kubernetes/cluster';
 import type { ProbeRequest, ProbeResult as ServiceProbeResult } from '@starling/monitor/platform/probes/probes';
-import { networkPolicyOf } from '../../../services/node/src/kubernetes/network-policies.js';
-import { counterNamesOfIngress } from '../../../services/node/src/kubernetes/counter-names.js';
-import { declaredIngress } from '../../../services/node/src/kubernetes/declarations.js';
-import { ingressRouteOf } from '../../../services/node/src/kubernetes/routes.js';
+import { networkPolicyOf } from '../../../services/monitor/src/watchers/network-policies.js';
+import { counterNamesOfIngress } from '../../../services/monitor/src/watchers/counter-names.js';
+import { declaredIngress } from '../../../services/monitor/src/watchers/declarations.js';
+import { ingressRouteOf } from '../../../services/monitor/src/watchers/routes.js';
 import type { MadeUpCluster } from './cluster.js';
 import { epochMs, toMs } from './time.js';
 

@@ -14,8 +14,8 @@ import { jsonPieces } from '../../../services/node/src/api/json-body.js';
 import { clusterTagOf } from '../../../services/network/src/certificates/credential.js';
 import { type RunningProgram, startProgram } from '../../../services/network/src/library/program.js';
 import { type RunningNode, startNode } from '../../../services/node/src/compose.js';
-import { monitorMode } from '../../../services/node/src/monitor.js';
-import { readSettings } from '../../../services/node/src/settings.js';
+import { monitorMode } from '../../../services/node/src/monitor/monitor.js';
+import { readSettings } from '../../../services/node/src/monitor/settings.js';
 import { telemetryOnlyMode } from '../../../services/node/src/telemetry-only.js';
 import type { Platform } from '../../../services/node/src/wiring/platform.js';
 import {
@@ -34,7 +34,7 @@ import { type Duration, epochMs, toMs, type VirtualProcess } from './time.js';
 import { FleetTransport, gossipPort } from './transport.js';
 import type { ApiOptions } from '../../../services/node/src/api/api-types.js';
 import type { MonitorBase } from '../../../services/node/src/monitor/features.js';
-import type { IncidentsReader } from '../../../services/node/src/api/incident-handlers.js';
+import type { IncidentsReader } from '../../../services/node/src/monitor/incident-handlers.js';
 
 /** STARLING_TEST_WITHOUT switches one exception of the logic of causes off, to show that its story then fails. */
 const omittedException = process.env['STARLING_TEST_WITHOUT'];

@@ -1,6 +1,6 @@
 /** Compares the incidents of the status, the API, Prometheus and the webhook, on every node that runs. */
 import { type Finding, raisesAlert, type WholeIncident } from '@starling/contract';
-import { networkExposition } from '../../../services/node/src/metrics/network-exposition.js';
+import { networkExposition } from '../../../services/telemetry/src/prometheus/network-exposition.js';
 import type { Fleet } from '../rig/fleet.js';
 
 /** Returns the contradictions that outlast the time in which a victim may recover after its cause. */

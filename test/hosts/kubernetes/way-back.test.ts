@@ -6,7 +6,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, it } from 'vitest';
-import { deploymentOf } from '../../../services/node/src/kubernetes/workloads.js';
+import { deploymentOf } from '../../../services/monitor/src/watchers/workloads.js';
 import { ProbeLog, type WayBack, waysBackOf, WorkloadWatcher } from '../../support/ways-back.js';
 import { helm, kubectl, run } from './support/kubectl.js';
 import { waitUntil } from './support/wait-until.js';

@@ -13,7 +13,7 @@ import { WebSocket } from 'ws';
 import { composeNode } from '../../../services/node/src/compose.js';
 import { StartError } from '../../../services/network/src/errors.js';
 import { openIdentity } from '../../../services/network/src/identity/identity.js';
-import { readSettings } from '../../../services/node/src/settings.js';
+import { readSettings } from '../../../services/node/src/monitor/settings.js';
 import { createTestAuthority, type LeafOptions, serverAuth } from '../../support/authority.js';
 import { eventually } from '../../support/eventually.js';
 import { apartFromMachine } from '../../support/probes-off.mjs';

@@ -25,7 +25,7 @@ import { clusterTagOf, makeCredential } from '../../../services/network/src/cert
 import { ConditionMonitor } from '../../../services/monitor/src/core/rules/condition-monitor.js';
 import { defaultRules } from '../../../services/monitor/src/core/rules/rules.js';
 import { TimeLeft } from '../../../services/monitor/src/host/forecasts/time-left.js';
-import type { NodeProof } from '../../../services/node/src/network-reader.js';
+import type { NodeProof } from '../../../services/telemetry/src/view/network-reader.js';
 import { gauge, rounding } from '../../../services/telemetry/src/measuring/reading.js';
 import { keyOfSeed } from '../../support/seeded-key.js';
 import { fastMetrics, Machine } from './made-up-machine.js';

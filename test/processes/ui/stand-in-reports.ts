@@ -5,7 +5,7 @@ import { changesDuring } from '../../../services/monitor/src/past/changes/during
 import { reportsFeature } from '../../../services/monitor/src/past/reports/node.js';
 import type { MadeUpView } from './made-up-view.js';
 import { contextOf } from '../../../services/monitor/src/core/feature/context.fixture.js';
-import { networkIncidents } from '../../../services/node/src/monitor/network-incidents.js';
+import { networkIncidents } from '../../../services/monitor/src/network-incidents.js';
 
 const messageDelayMs = 34_000;
 

@@ -36,7 +36,7 @@ import {
   brokenFromStartFindings,
 } from '../../../services/monitor/src/traffic/entrances/host-findings.js';
 import { requestFindings } from '../../../services/monitor/src/traffic/requests/findings.js';
-import { DecodedRecords } from '../../../services/node/src/view/decoded-records.js';
+import { DecodedRecords } from '../../../services/telemetry/src/view/decoded-records.js';
 import { repetitions } from '../../support/repetitions.js';
 
 const finders: readonly Finder[] = [

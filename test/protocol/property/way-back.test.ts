@@ -8,7 +8,7 @@ import { describeSwap } from '../../../services/monitor/src/past/changes/link-ch
 import { ReleaseLinks } from '../../../services/monitor/src/past/changes/release-links.js';
 import { parseContainers } from '../../../services/telemetry/src/machine/engine-api.js';
 import type { Files } from '../../../services/telemetry/src/machine/files.js';
-import { deploymentOf } from '../../../services/node/src/kubernetes/workloads.js';
+import { deploymentOf } from '../../../services/monitor/src/watchers/workloads.js';
 import { changesOfJournal, type PlacedChange, ProbeLog, waysBackOf, WorkloadWatcher } from '../../support/ways-back.js';
 
 const startMs = 1_800_000_000_000;

@@ -5,7 +5,7 @@ import { TLSSocket } from 'node:tls';
 import { apiRoutes, catchingUpHeader, healthCheckHeader, paths, ProblemError, soleUriOf } from '@starling/contract';
 import { parseSpiffeId } from '@starling/gossip';
 import { checkLoopbackHost, createHttpApp } from '@starling/http';
-import type { NetworkReader } from '../network-reader.js';
+import type { NetworkReader } from '@starling/telemetry/view/network-reader';
 import { requireTrustedClient } from './client-identity.js';
 import { maySeeConnections, withoutConnections } from './connection-privacy.js';
 import type { Api, ApiOptions } from './api-types.js';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Finding } from '@starling/contract';
-import type { FindingsReader } from '../network-reader.js';
+import type { FindingsReader } from '@starling/telemetry/view/network-reader';
 
 /** The findings as the streams know them, so that a message repeats only the findings that changed. */
 export class FindingChanges {

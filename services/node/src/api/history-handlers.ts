@@ -9,7 +9,7 @@ import {
   selectMetrics,
 } from '@starling/contract';
 import { limits, type Now } from '@starling/gossip';
-import type { NetworkReader } from '../network-reader.js';
+import type { NetworkReader } from '@starling/telemetry/view/network-reader';
 import type { LazyBody } from './json-body.js';
 import { findId } from './route-parts.js';
 import { readRange } from './time-query.js';

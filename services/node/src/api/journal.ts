@@ -1,6 +1,6 @@
 import type { TimelineEvent } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import type { ChangeListener, NodeChange } from '../network-reader.js';
+import type { ChangeListener, NodeChange } from '@starling/telemetry/view/network-reader';
 import { apiLimits } from './api-limits.js';
 
 interface Frame {

@@ -1,7 +1,7 @@
 /** The present state of the network. */
 import { findNodes, type NodesResponse, type NodeSummary, ProblemError, type RouteHandlers } from '@starling/contract';
 import type { NodeId, Now } from '@starling/gossip';
-import type { FindingsReader, NetworkReader } from '../network-reader.js';
+import type { FindingsReader, NetworkReader } from '@starling/telemetry/view/network-reader';
 import type { LazyBody } from './json-body.js';
 import { findId, throwUnknownNode } from './route-parts.js';
 

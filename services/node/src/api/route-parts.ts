@@ -1,6 +1,6 @@
 /** What several routes share. */
 import { ProblemError } from '@starling/contract';
-import type { NetworkReader } from '../network-reader.js';
+import type { NetworkReader } from '@starling/telemetry/view/network-reader';
 
 export function findId(view: NetworkReader, idOrName: string): string {
   return view.findId(idOrName) ?? throwUnknownNode(idOrName);

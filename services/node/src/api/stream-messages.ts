@@ -1,7 +1,7 @@
 import type { ChangesMessage, NodeSummary, SnapshotMessage, StreamedNode, StreamedRecords } from '@starling/contract';
 import { mainMetrics } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import type { NetworkReader } from '../network-reader.js';
+import type { NetworkReader } from '@starling/telemetry/view/network-reader';
 import { apiLimits } from './api-limits.js';
 import type { FindingChanges } from './finding-changes.js';
 import type { Changes, Journal } from './journal.js';

@@ -4,7 +4,7 @@ import type { WebSocket } from '@starling/http';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeSocket } from '../../../../test/support/web-socket.js';
 import { findingsOfView } from '../../../../test/support/network-view.js';
-import { NetworkState } from '../view/network-state.js';
+import { NetworkState } from '@starling/telemetry/view/network-state';
 import { apiLimits } from './api-limits.js';
 import { Streams } from './streams.js';
 import { recordKinds } from '@starling/monitor/record-kind-list';

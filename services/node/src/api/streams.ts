@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import type { Now } from '@starling/gossip';
 import { chunksInSlices } from '@starling/runtime';
 import { WebSocketLiveness, type WebSocket, webSocketCloseCodes } from '@starling/http';
-import type { FindingsReader, NetworkReader } from '../network-reader.js';
+import type { FindingsReader, NetworkReader } from '@starling/telemetry/view/network-reader';
 import { apiLimits } from './api-limits.js';
 import { FindingChanges } from './finding-changes.js';
 import { Journal } from './journal.js';

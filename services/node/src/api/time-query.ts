@@ -2,7 +2,7 @@
 import { dayMs, hourMs, minuteMs, rejectRequest } from '@starling/contract';
 import { readQueryTime } from '@starling/telemetry/history/query-time';
 import { parseDuration } from '@starling/runtime';
-import type { TimeRange } from '../network-reader.js';
+import type { TimeRange } from '@starling/telemetry/view/network-reader';
 
 export { readQueryTime };
 

@@ -2,12 +2,12 @@
 import type { Address, Now, Random } from '@starling/gossip';
 import { AbsenceTracker, type PodAbsence, podFacts, statefulSetFacts } from './absence-reason.js';
 import { anchorReplacer } from './anchor.js';
-import { certificateRequests } from './certificate-requests.js';
-import { type KubernetesClient, openClient } from './client.js';
+import { certificateRequests } from '@starling/telemetry/kubernetes/certificate-requests';
+import { type KubernetesClient, openClient } from '@starling/telemetry/kubernetes/client';
 import { addressesOfSlice, addressesOfSlices } from './endpoint-slices.js';
-import { Informer, type InformerLimits } from './informer.js';
-import { type LabelOptions, readMachineLabelsPatiently } from './machine-labels.js';
-import { volumeClaims } from './volume-claims.js';
+import { Informer, type InformerLimits } from '@starling/telemetry/kubernetes/informer';
+import { type LabelOptions, readMachineLabelsPatiently } from '@starling/telemetry/kubernetes/machine-labels';
+import { volumeClaims } from '@starling/telemetry/kubernetes/volume-claims';
 import type { KubernetesSettings } from '../kubernetes-settings.js';
 
 export interface KubernetesOptions extends KubernetesSettings {

@@ -2,10 +2,10 @@
 import { dayMs, type NodesResponse, ProblemError, type RouteHandlers } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
-import { networkEvents } from './network-incidents.js';
+import { networkEvents } from '@starling/monitor/network-incidents';
 import { pastFindings } from '@starling/monitor/past-findings';
 import { recordKinds } from '@starling/monitor/record-kind-list';
-import type { NetworkReader } from '../network-reader.js';
+import type { NetworkReader } from '@starling/telemetry/view/network-reader';
 import type { MonitorHandlers } from '../api/api-types.js';
 import { historyDefinitionsOf } from '../api/history-handlers.js';
 import { findId } from '../api/route-parts.js';

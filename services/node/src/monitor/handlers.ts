@@ -3,8 +3,8 @@ import type { RouteHandlers } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import type { ApiOptions } from '../api/api-types.js';
 import { commonHandlers } from './common-handlers.js';
-import { incidentHandlers, type IncidentsReader } from '../api/incident-handlers.js';
-import { summaryHandlers } from '../api/summary-handlers.js';
+import { incidentHandlers, type IncidentsReader } from './incident-handlers.js';
+import { summaryHandlers } from './summary-handlers.js';
 
 export function monitorHandlers(
   findings: IncidentsReader,

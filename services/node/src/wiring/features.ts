@@ -13,7 +13,7 @@ import { SeriesRecorder } from '@starling/telemetry/series/series-recorder';
 import type { EngineEvent, Now } from '@starling/gossip';
 import { StartError } from '@starling/network';
 import type { Registry } from '@starling/http';
-import { type IsolatedFeature, type IsolatedParts, startIsolated } from '../isolated-feature.js';
+import { type IsolatedFeature, type IsolatedParts, startIsolated } from '@starling/telemetry/feature/isolation';
 import type { NodeBase } from './base.js';
 import type { OpenCertificates } from './certificates.js';
 import type { Gossip } from './gossip.js';

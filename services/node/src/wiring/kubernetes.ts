@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kubernetes, KubernetesApi } from '../kubernetes/kubernetes.js';
 import type { Settings } from '../own-settings.js';
-import type { NetworkState } from '../view/network-state.js';
+import type { NetworkState } from '@starling/telemetry/view/network-state';
 import type { NodeBase } from './base.js';
 
 /** Loaded on demand, because the client takes memory. */

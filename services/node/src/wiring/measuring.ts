@@ -7,7 +7,7 @@ import { openTelemetry, type Telemetry } from '@starling/telemetry/measuring/tel
 import { userMetricCollector } from '@starling/telemetry/measuring/user-metrics';
 import { watchTextFiles } from '@starling/telemetry/measuring/user-sources';
 import { fromMultiple, metricId, toMultiple } from '@starling/gossip';
-import { Sampler } from '../sampler.js';
+import { Sampler } from '@starling/telemetry/measuring/sampler';
 import type { Settings } from '../own-settings.js';
 import type { NodeBase } from './base.js';
 

@@ -2,15 +2,19 @@
 import type { CheckInfo, Finding, NodeSummary } from '@starling/contract';
 import type { MetricsPort } from '@starling/http';
 import { type CertificateSource, type Member, withListenErrors } from '@starling/network';
-import { checkExposition } from '../metrics/check-exposition.js';
-import { maxForeignFindings, selectFindings } from '../metrics/finding-selection.js';
-import { createMetrics, type Metrics } from '../metrics/metrics.js';
-import { type ExpositionOptions, machineExposition, networkExposition } from '../metrics/network-exposition.js';
-import { readinessOf } from '../metrics/readiness.js';
-import { ScrapeRhythm, valuesAt } from '../metrics/scrape-rhythm.js';
-import { nodeExposition, nodeMetricsPath, scrapeTargets } from '../metrics/scrape-targets.js';
-import type { FindingsReader } from '../network-reader.js';
-import { NetworkState } from '../view/network-state.js';
+import { checkExposition } from '@starling/telemetry/prometheus/check-exposition';
+import { maxForeignFindings, selectFindings } from '@starling/telemetry/prometheus/finding-selection';
+import { createMetrics, type Metrics } from '@starling/telemetry/prometheus/process-metrics';
+import {
+  type ExpositionOptions,
+  machineExposition,
+  networkExposition,
+} from '@starling/telemetry/prometheus/network-exposition';
+import { readinessOf } from '../health/readiness.js';
+import { ScrapeRhythm, valuesAt } from '@starling/telemetry/prometheus/scrape-rhythm';
+import { nodeExposition, nodeMetricsPath, scrapeTargets } from '@starling/telemetry/prometheus/scrape-targets';
+import type { FindingsReader } from '@starling/telemetry/view/network-reader';
+import { NetworkState } from '@starling/telemetry/view/network-state';
 import type { NodeBase } from './base.js';
 import type { Measuring } from './measuring.js';
 import type { Api } from '../api/api-types.js';

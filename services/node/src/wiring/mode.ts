@@ -1,7 +1,7 @@
 /** The difference between a full node (monitor/monitor.ts) and a node with telemetry only (telemetry-only.ts). */
 import type { ListOffers } from '@starling/telemetry/feature/feature-list';
 import type { EngineEvent, Now } from '@starling/gossip';
-import type { FindingsReader } from '../network-reader.js';
+import type { FindingsReader } from '@starling/telemetry/view/network-reader';
 import type { NodeBase } from './base.js';
 import type { FeatureDependencies, RunningFeatures } from './features.js';
 import type { KnownKind } from '@starling/telemetry/records/record-kind';

@@ -1,6 +1,6 @@
 /** The policies have the form in which the API server returns them. */
 import { expect, it } from 'vitest';
-import { networkPolicyOf } from '../../../../node/src/kubernetes/network-policies.js';
+import { networkPolicyOf } from '../../watchers/network-policies.js';
 import { subjectId } from '../../core/causes/subject.js';
 import { toListedChange } from '../../past/changes/change-types.js';
 import { changesOfObject } from '../../past/changes/cluster-changes.js';

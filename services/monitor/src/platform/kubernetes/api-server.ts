@@ -1,5 +1,5 @@
 /**
- * The interface for probing the Kubernetes API server. `services/node/src/kubernetes/api-server-probe.ts` implements
+ * The interface for probing the Kubernetes API server. `services/monitor/src/watchers/api-server-probe.ts` implements
  * it.
  */
 import type { HostPort } from '@starling/runtime';

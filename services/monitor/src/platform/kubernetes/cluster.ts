@@ -1,5 +1,5 @@
 /**
- * The interface through which features read Kubernetes Nodes, pods and workloads. `services/node/src/kubernetes` implements
+ * The interface through which features read Kubernetes Nodes, pods and workloads. `services/monitor/src/watchers` implements
  * it.
  */
 import type { MetricsLabels } from '@starling/telemetry/machine/metrics-labels';

@@ -1,4 +1,4 @@
-/** What features know about a NetworkPolicy. `services/node/src/kubernetes/network-policies.ts` reads it. */
+/** What features know about a NetworkPolicy. `services/monitor/src/watchers/network-policies.ts` reads it. */
 import type { Labels } from './pods.js';
 
 export interface LabelRequirement {

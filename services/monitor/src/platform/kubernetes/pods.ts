@@ -1,4 +1,4 @@
-/** What features know about the pods of a cluster and their owners. `services/node/src/kubernetes/pods.ts` reads them. */
+/** What features know about the pods of a cluster and their owners. `services/monitor/src/watchers/pods.ts` reads them. */
 
 export type Labels = Readonly<Record<string, string>>;
 

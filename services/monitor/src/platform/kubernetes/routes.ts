@@ -1,4 +1,4 @@
-/** What features read about the routes into a Kubernetes cluster. `services/node/src/kubernetes/routes.ts` provides it. */
+/** What features read about the routes into a Kubernetes cluster. `services/monitor/src/watchers/routes.ts` provides it. */
 
 type Labels = Readonly<Record<string, string>>;
 

@@ -1,5 +1,5 @@
 /** Builds the objects of a cluster in the shapes of the API, and reads them with the node's own readers. */
-import { httpRouteOf, ingressOf, routedServiceOf } from '../../../../node/src/kubernetes/routes.js';
+import { httpRouteOf, ingressOf, routedServiceOf } from '../../watchers/routes.js';
 import type { RouteSnapshot } from '../../platform/kubernetes/routes.js';
 import type { Backends } from './backends.js';
 import { sitesIn } from './routes.js';

@@ -1,6 +1,6 @@
 /** The objects have the shapes that the charts and manuals of Traefik, ingress-nginx, the Gateway API and KEDA give them. */
 import { describe, expect, it } from 'vitest';
-import { gatewayOf, ingressClassOf } from '../../../../node/src/kubernetes/routes.js';
+import { gatewayOf, ingressClassOf } from '../../watchers/routes.js';
 import { Backends } from './backends.js';
 import { entrancesOf, httpRoute, ingress, metadataOf, type PathRule, service, sitesOf } from './cluster.fixture.js';
 

@@ -1,6 +1,6 @@
 /** A team that may write routes in its own namespace cannot make nodes request another team's site. */
 import { expect, it } from 'vitest';
-import { gatewayOf } from '../../../../node/src/kubernetes/routes.js';
+import { gatewayOf } from '../../watchers/routes.js';
 import type { ClusterRoute } from '../../platform/kubernetes/routes.js';
 import { entrancesOf, httpRoute, ingress, metadataOf, service, sitesOf } from './cluster.fixture.js';
 

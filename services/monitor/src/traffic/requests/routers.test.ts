@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ingressRouteOf } from '../../../../node/src/kubernetes/routes.js';
+import { ingressRouteOf } from '../../watchers/routes.js';
 import { finderViewOf } from '../../core/findings/finder.js';
 import type { Machine } from '@starling/telemetry/machine/machine';
 import { MemoryHost } from '../../../../telemetry/src/machine/memory-host.fixture.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ApiServerError } from '../../errors.js';
+import { ApiServerError } from '@starling/telemetry/kubernetes/api-server-error';
 import {
   submitRequest,
   type SigningJob,

@@ -1,0 +1,21 @@
+/**
+ * The door of this folder, which implements the interfaces of `platform/kubernetes` with the Kubernetes client. The node
+ * loads this file on demand, because the client takes memory.
+ */
+import type { ApiServerProbe } from '../platform/kubernetes/api-server.js';
+import type { Cluster } from '../platform/kubernetes/cluster.js';
+import { apiServerProbe } from './api-server-probe.js';
+import type { KubernetesClient } from '@starling/telemetry/kubernetes/client';
+import { type DaemonSetOptions, openCluster } from './cluster.js';
+
+export interface Watchers {
+  apiServerProbe(): ApiServerProbe;
+  cluster(options: DaemonSetOptions): Cluster;
+}
+
+export function watchersOf(client: KubernetesClient): Watchers {
+  return {
+    apiServerProbe: () => apiServerProbe(client.config),
+    cluster: (options) => openCluster(client, options),
+  };
+}

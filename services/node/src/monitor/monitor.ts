@@ -1,0 +1,44 @@
+/** The mode of a full node. Only the files of this folder import the monitor, and the node loads them on demand. */
+import { openReceiverClient } from '@starling/monitor/alerting/notifications/receiver-client';
+import { Findings } from '@starling/monitor/core/findings/findings';
+import { openSystemProbes } from '@starling/monitor/platform/probes/system-probes';
+import { recordKinds } from '@starling/monitor/record-kind-list';
+import type { KubernetesApi } from '../kubernetes/kubernetes.js';
+import type { NodeMode } from '../wiring/mode.js';
+import { type MonitorResources, startFeatures } from './features.js';
+import { monitorHandlers } from './handlers.js';
+import { IncidentKeeper } from './incident-keeper.js';
+
+export { readSettings, settingDefinitions } from './settings.js';
+
+/** Returns the mode with the real clients for probes, messages and the Kubernetes API. */
+export async function openMonitorMode(version: string, kubernetesApi: KubernetesApi | null): Promise<NodeMode> {
+  const watchers =
+    kubernetesApi && (await import('@starling/monitor/watchers/watchers')).watchersOf(kubernetesApi.client);
+  return monitorMode({ probes: openSystemProbes(version), openReceiverTransport: openReceiverClient, watchers });
+}
+
+export function monitorMode(resources: MonitorResources): NodeMode {
+  return {
+    kinds: recordKinds,
+    start: async (base, features, dependencies, onStop) => {
+      const { storage, scheduler, clock } = base;
+      const { view } = dependencies;
+      const findings = new Findings(view, resources.exceptions);
+      const incidents = new IncidentKeeper({ findings, view, storage, scheduler, clock });
+      await incidents.start();
+      onStop(() => incidents.stop(clock.now()));
+      onStop(() => features.stop());
+      const offers = await startFeatures({ ...resources, ...base }, features, dependencies, findings);
+      return {
+        ...offers,
+        findings,
+        monitorHandlers: monitorHandlers(findings, clock, features.handlers.listChanges),
+        onEvent: (event, now) => {
+          if (event.type === 'views-compared') incidents.tick(now);
+          if (event.type === 'slowdown-changed') incidents.slowdown = event.factor;
+        },
+      };
+    },
+  };
+}

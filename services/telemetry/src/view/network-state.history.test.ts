@@ -1,0 +1,306 @@
+import type { MetricDefinition } from '@starling/gossip';
+import type { Finding } from '@starling/contract';
+import { findingOf } from '../../../../test/support/findings.js';
+import { type Incident, type Recap, recapKind, type RecapSeries } from '../history/format/recap.js';
+import type { LoggedIncident } from '@starling/monitor/core/incidents/incident';
+import { incrementKind } from '../history/increment.js';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { createView, other, third, type ViewFixture } from '../../../../test/support/network-view.js';
+import { networkEvents } from '@starling/monitor/network-incidents';
+
+const cpu: MetricDefinition = {
+  ...{ name: 'system.cpu.utilization', attributes: {}, unit: '1', type: 'gauge', exponent: -2 },
+};
+const time: MetricDefinition = { name: 'process.cpu.time', attributes: {}, unit: 's', type: 'counter', exponent: -2 };
+const descriptor = { name: 'plover', version: '1', labels: {}, metrics: [cpu, time], slowMetrics: [] };
+/** The other node's clock is an hour behind. */
+const behindMs = 3_600_000;
+
+let { now, core, view, apply }: ViewFixture = createView();
+let sequence = 0;
+
+const pass = (ms: number) => {
+  now.monotonicMs += ms;
+  now.wallMs += ms;
+};
+const publish = (records: object, incarnation = 1) => {
+  sequence += 1;
+  const common = { origin: other, via: other, ageMs: 0, incarnation, sequence, timeMs: now.wallMs - behindMs };
+  apply(core.merge({ ...common, ...records }, now.monotonicMs));
+};
+const sampleEachSecond = (values: readonly number[], descriptorSequence = 1) => {
+  for (const [i, value] of values.entries()) {
+    pass(1_000);
+    publish({ sample: { descriptorSequence, multiples: [value, 25 * i] } });
+  }
+};
+
+beforeEach(() => {
+  ({ now, core, view, apply } = createView());
+  sequence = 0;
+  publish({ descriptor });
+});
+
+describe('the history of a node', () => {
+  it('continues its recap with its samples, whatever its clock says', async () => {
+    const endMs = now.wallMs - behindMs;
+    const series = { metric: 'system.cpu.utilization', hour: [0.1, undefined, 0.3], day: [], dayMaxima: [] };
+    publish({ recap: { endMs, lag: 0, series: [series], incidents: [] } });
+    const startMs = now.wallMs;
+    sampleEachSecond([40, 50, 90]);
+    const range = { fromMs: startMs - 90_000, stepMs: 30_000, steps: 4 };
+    expect(await view.history(range, { node: other, metric: 'system.cpu.utilization' })).toEqual([
+      {
+        ...{ node: other, name: 'plover', metric: 'system.cpu.utilization' },
+        ...{ means: [0.1, null, 0.3, 0.6], maxima: [0.1, null, 0.3, 0.9] },
+      },
+    ]);
+  });
+
+  it('continues its recap with its increment, even if its clock was corrected in between', async () => {
+    const [fromMs, recapEndMs] = [now.wallMs - 30_000, now.wallMs - behindMs];
+    const series = [{ metric: cpu.name, hour: [0.25], day: [], dayMaxima: [] }];
+    publish({ recap: { endMs: recapEndMs, lag: 0, series } });
+    pass(60_000);
+    const newer = [{ hour: [0.5, 1], day: [], dayMaxima: [] }];
+    const payload = incrementKind.encode({ recapEndMs, endMs: now.wallMs, steps: 2, series: newer });
+    publish({ timeMs: now.wallMs, records: [{ kind: incrementKind.number, payload }] });
+    const [history] = await view.history({ fromMs, stepMs: 30_000, steps: 3 }, { node: other, metric: cpu.name });
+    expect(history?.means).toEqual([0.25, 0.5, 1]);
+  });
+
+  it('has every metric of the node on request', async () => {
+    const range = { fromMs: now.wallMs, stepMs: 60_000, steps: 1 };
+    const series = { metric: 'gone', hour: [0.1], day: [], dayMaxima: [] };
+    publish({ recap: { endMs: now.wallMs - behindMs, lag: 0, series: [series], incidents: [] } });
+    sampleEachSecond([10, 10]);
+    const metrics = (await view.history(range, { node: other, metric: '*' })).map(({ metric }) => metric);
+    expect(metrics).toEqual([cpu.name, time.name, 'gone']);
+  });
+
+  it('has no join at the time when this node first saw it, once its recap has the true one', async () => {
+    apply({ type: 'member-changed', origin: other, state: 'alive', previous: null, incarnation: 1 });
+    const joins = async () =>
+      (await networkEvents(view, 0)).map(({ type, time }) => [type, now.wallMs - Date.parse(time)]);
+    expect(await joins()).toEqual([['joined', 0]]);
+    const sinceMs = now.wallMs - behindMs - 3_000_000;
+    const incidents: Incident[] = [{ type: 'stopped', sinceMs, untilMs: sinceMs, id: '', text: '1' }];
+    publish({ recap: { endMs: now.wallMs - behindMs, lag: 0, series: [], incidents } });
+    expect(await joins()).toEqual([['joined', 3_000_000]]);
+  });
+
+  it('has the rates of counters, and the samples from before a restart', async () => {
+    const range = { fromMs: now.wallMs, stepMs: 60_000, steps: 1 };
+    sampleEachSecond([10, 10, 10]);
+    publish({ descriptor }, 2);
+    sampleEachSecond([30], sequence);
+    const meansOf = async (metric: string) =>
+      (await view.history(range, { node: other, metric })).map(({ means }) => means);
+    expect(await meansOf('process.cpu.time')).toEqual([[0.25]]);
+    expect(await meansOf('system.cpu.utilization')).toEqual([[0.15]]);
+  });
+});
+
+describe('the network at a past moment', () => {
+  it('has the nodes with their state and values', async () => {
+    const series = { metric: 'system.cpu.utilization', hour: [0.1, undefined, 0.3], day: [], dayMaxima: [] };
+    publish({ recap: { endMs: now.wallMs - behindMs, lag: 0, series: [series], incidents: [] } });
+    const ago = async (seconds: number) => (await view.nodesAt(now.wallMs - 1_000 * seconds))[0];
+    expect(await ago(100)).toBeUndefined();
+    expect(await ago(70)).toMatchObject({ name: 'plover', state: 'alive', values: { 'system.cpu.utilization': 0.1 } });
+    const missingSince = new Date(now.wallMs - 60_000).toISOString();
+    expect(await ago(40)).toMatchObject({ state: 'failed', stateSinceSeconds: 20, missingSince, values: {} });
+    expect(await ago(10)).toMatchObject({
+      state: 'alive',
+      stateSinceSeconds: 20,
+      values: { 'system.cpu.utilization': 0.3 },
+    });
+  });
+
+  it('has a gap where the node did not run, although the mean of five minutes covers it', async () => {
+    const series = { metric: cpu.name, hour: [0.1, undefined, 0.3], day: [0.2], dayMaxima: [0.3] };
+    publish({ recap: { endMs: now.wallMs - behindMs, lag: 0, series: [series], incidents: [] } });
+    const range = { fromMs: now.wallMs - 90_000, stepMs: 30_000, steps: 3 };
+    expect((await view.history(range, { node: other, metric: cpu.name }))[0]?.means).toEqual([0.1, null, 0.3]);
+    expect((await view.nodesAt(now.wallMs - 40_000))[0]?.state).toBe('failed');
+  });
+
+  it('has a node that left as such', async () => {
+    sampleEachSecond([40]);
+    apply({ type: 'member-changed', origin: other, state: 'left', previous: 'alive', incarnation: 1 });
+    pass(60_000);
+    expect((await view.nodesAt(now.wallMs - 30_000))[0]).toMatchObject({
+      ...{ state: 'left', stopReason: 'shut-down', ageSeconds: 30 },
+      leftSince: new Date(now.wallMs - 60_000).toISOString(),
+    });
+  });
+
+  /**
+   * Publishes a history with a downtime, whose start and end are given in seconds ago. Returns a function that reads
+   * the node's state at a past moment.
+   */
+  function withAbsence(type: Incident['type'], [since, until]: [number, number], values: Partial<RecapSeries>) {
+    const endMs = now.wallMs - behindMs;
+    const incidents = [{ type, sinceMs: endMs - 1_000 * since, untilMs: endMs - 1_000 * until, id: '', text: '1' }];
+    const series = [{ metric: cpu.name, hour: [], day: [], dayMaxima: [], ...values }];
+    publish({ recap: { endMs, lag: 0, series, incidents } });
+    return async (seconds: number) => (await view.nodesAt(now.wallMs - 1_000 * seconds))[0];
+  }
+
+  it('has a reboot as a shutdown, and no failure where the gap in the values is a little longer', async () => {
+    const ago = withAbsence('stopped', [130, 40], { hour: [0.1, undefined, undefined, undefined, undefined, 0.1] });
+    const leftSince = new Date(now.wallMs - 130_000).toISOString();
+    expect(await ago(100)).toMatchObject({ state: 'left', stopReason: 'shut-down', leftSince, ageSeconds: 30 });
+    expect([(await ago(140))?.state, (await ago(35))?.state]).toEqual(['alive', 'alive']);
+  });
+
+  it.each([
+    ['stopped', 'left', 'shut-down'],
+    ['lost', 'failed', 'stopped-answering'],
+  ] as const)('has a node that was %s for less than a mean of five minutes as %s', async (type, state, stopReason) => {
+    const ago = withAbsence(type, [500, 400], { day: [0.1, 0.1], dayMaxima: [0.1, 0.1] });
+    expect(await ago(450)).toMatchObject({ state, stopReason });
+    expect((await ago(450))?.values).toEqual({});
+    expect((await ago(350))?.state).toBe('alive');
+  });
+
+  it('has a node that was away before its oldest value', async () => {
+    expect((await withAbsence('lost', [90_000, 30], { hour: [0.1] })(3_600))?.state).toBe('failed');
+  });
+
+  it('has a killed node as alive until its last sample, although it saved its recap earlier', async () => {
+    sampleEachSecond([40, 40, 40]);
+    pass(60_000);
+    const ago = withAbsence('lost', [90, 0], { hour: [0.1, undefined, undefined, undefined] });
+    expect([(await ago(61))?.state, (await ago(30))?.state]).toEqual(['alive', 'failed']);
+  });
+
+  it('has the newest values until the next ones arrive', async () => {
+    sampleEachSecond([40]);
+    pass(500);
+    expect((await view.nodesAt(now.wallMs))[0]?.values['system.cpu.utilization']).toBe(0.4);
+  });
+});
+
+it('ignores times of a node that are no dates', async () => {
+  const lastMs = 8.64e15;
+  const incidents = [{ type: 'critical', sinceMs: lastMs, untilMs: null, id: 'disk', text: '/ is full' }] as const;
+  const series = { metric: cpu.name, hour: [0.1], day: [], dayMaxima: [] };
+  const condition = {
+    ...{ id: 'cpu', severity: 'warning', metric: 'm', value: 1, threshold: 0 },
+    text: 'busy',
+  } as const;
+  for (const timeMs of [0, Number.MAX_SAFE_INTEGER])
+    for (const endMs of [0, lastMs]) {
+      publish({ timeMs, recap: { endMs, lag: 0, series: [series], incidents } });
+      publish({ timeMs, conditions: [{ ...condition, sinceMs: lastMs }] });
+      await expect(
+        Promise.all([networkEvents(view, 0), view.nodesAt(now.wallMs), view.nodesAt(0), view.nodes()]),
+      ).resolves.toHaveLength(4);
+    }
+});
+
+describe('the events of the last week', () => {
+  const texts = async () =>
+    (await networkEvents(view, 0, { node: other })).map(({ type, time, text }) => [
+      type,
+      (Date.parse(time) - startMs) / 1_000,
+      text,
+    ]);
+  let startMs: number;
+
+  beforeEach(() => {
+    startMs = now.wallMs;
+    const atMs = (seconds: number) => startMs - behindMs + 1_000 * seconds;
+    const incidents: Incident[] = [
+      { type: 'stopped', sinceMs: atMs(-900), untilMs: atMs(-900), id: '', text: '1' },
+      { type: 'lost', sinceMs: atMs(-600), untilMs: atMs(-500), id: '', text: '2' },
+      { type: 'critical', sinceMs: atMs(-90), untilMs: null, id: 'disk', text: '/ is full' },
+    ];
+    publish({
+      recap: { endMs: atMs(0), lag: 0, series: [{ metric: cpu.name, hour: [0.1], day: [], dayMaxima: [] }], incidents },
+    });
+  });
+
+  it('are those that a node published, at the times when they happened', async () => {
+    expect(await texts()).toEqual([
+      ['joined', -900, 'plover joined.'],
+      ['failed', -600, 'plover is missing: no records for too long.'],
+      ['recovered', -500, 'plover is running again, with version 2 instead of 1.'],
+      ['condition', -90, 'plover: / is full.'],
+    ]);
+  });
+
+  it('include what changed since then', async () => {
+    pass(60_000);
+    const cpuHigh = { ...{ id: 'cpu', severity: 'warning', metric: 'm', value: 1, threshold: 0 } } as const;
+    publish({ conditions: [{ ...cpuHigh, sinceMs: now.wallMs - behindMs - 5_000, text: 'CPU is busy' }] });
+    pass(10_000);
+    apply({ type: 'member-changed', origin: other, state: 'failed', previous: 'alive', incarnation: 1 });
+    expect((await texts()).slice(4)).toEqual([
+      ['condition', 55, 'plover: CPU is busy.'],
+      ['recovered', 60, 'Resolved: plover no longer has this problem: "/ is full".'],
+      ['failed', 60, 'plover is missing: no records for too long.'],
+    ]);
+  });
+
+  it('have the severity of a condition', async () => {
+    expect((await networkEvents(view, 0)).at(-1)).toMatchObject({ conditions: ['disk'], severity: 'critical' });
+  });
+
+  it('include the logged incidents, except an absence that the node has published itself', async () => {
+    const logged = (finding: Finding, seconds: number): LoggedIncident => {
+      const atMs = startMs + 1_000 * seconds;
+      return {
+        id: '',
+        outcome: 'resolved',
+        source: 'observed',
+        startMs: atMs,
+        lastMs: atMs + 20_000,
+        finding,
+        steps: [],
+      };
+    };
+    const missing = findingOf(other, 'missing', { name: 'plover' });
+    const zone = findingOf('', 'zone-unreachable:b', { subject: { type: 'zone', nodes: [third], name: 'b' } });
+    const incidents = [logged(missing, -550), logged(missing, -450), logged(zone, -300)];
+    const timesOf = async (type: string, node?: string) =>
+      (await networkEvents(view, 0, { node, logged: incidents })).flatMap((event) =>
+        event.type === type ? (Date.parse(event.time) - startMs) / 1_000 : [],
+      );
+    expect(await timesOf('failed')).toEqual([-600, -450]);
+    expect([await timesOf('condition'), await timesOf('condition', other)]).toEqual([[-300, -90], [-90]]);
+  });
+
+  it('include what only the stream has if all events are wanted, and no event twice', async () => {
+    const time = new Date(now.wallMs).toISOString();
+    for (const type of ['refused', 'joined', 'condition'] as const)
+      view.addEvent({ type, node: other, name: 'plover', time, text: 'seen' });
+    view.addEvent({ type: 'left', node: 'forgotten', name: 'gone', time, text: 'seen' });
+    const seen = async (hasAll: boolean) =>
+      (await networkEvents(view, 0, { hasAll })).flatMap(({ type, text }) => (text === 'seen' ? type : []));
+    expect([await seen(false), await seen(true)]).toEqual([['left'], ['refused', 'left']]);
+  });
+
+  it('have no time in the future, although the clock of the node was set back', async () => {
+    publish({ timeMs: now.wallMs - 2 * behindMs, recap: view.record(recapKind, other) as Recap });
+    expect(await texts()).toEqual([]);
+  });
+
+  it('say that a node shut down', async () => {
+    apply({ type: 'member-changed', origin: other, state: 'left', previous: 'alive', incarnation: 1 });
+    expect([(await texts()).at(-1)?.[2], view.timeline().at(-1)?.text]).toEqual([
+      'plover shut down.',
+      'plover shut down.',
+    ]);
+  });
+
+  it('are the conditions at a past moment', async () => {
+    pass(60_000);
+    publish({ conditions: [] });
+    const conditionsAt = async (seconds: number) =>
+      (await view.nodesAt(startMs + 1_000 * seconds))[0]?.conditions?.map(({ id }) => id);
+    sampleEachSecond([1]);
+    expect([await conditionsAt(61), await conditionsAt(30)]).toEqual([undefined, ['disk']]);
+  });
+});

@@ -1,0 +1,24 @@
+/** Returns a node's signed messages and its credential, with which a third party can verify its data. */
+import type { NodeProof } from './network-reader.js';
+import type { NodeRecord } from './node-record.js';
+
+export function proofOf(node: NodeRecord): NodeProof {
+  const { credential, equivocation } = node;
+  return {
+    bundles: node.bundles().map(({ bundle }) => ({
+      bytes: base64(bundle.bytes),
+      incarnation: bundle.incarnation,
+      sequence: bundle.sequence,
+      kinds: [...bundle.kinds],
+    })),
+    credential: credential === null ? '' : base64(credential),
+    equivocation: equivocation && {
+      first: base64(equivocation.first),
+      second: base64(equivocation.second),
+    },
+  };
+}
+
+function base64(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64');
+}

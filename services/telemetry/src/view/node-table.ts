@@ -1,0 +1,85 @@
+/** The nodes that this node knows, their timeline, and the listeners for their changes. */
+import type { Absence } from '@starling/contract';
+import { limits, type NodeId, type Now } from '@starling/gossip';
+import type { ChangeListener, NodeChange } from './network-reader.js';
+import { EventTimeline } from './event-timeline.js';
+import type { MetricRegistry } from './metric-registry.js';
+import { NodeRecord } from './node-record.js';
+import { NodeSources } from './node-sources.js';
+import type { NetworkStateOptions } from './view-options.js';
+
+/**
+ * The label with a node's pod uid, which the Helm chart sets. The pod's name would not do, since its successor may have
+ * the same name.
+ */
+export const podUidLabel = 'k8s.pod.uid';
+
+export class NodeTable {
+  readonly options: NetworkStateOptions;
+  readonly nodes = new Map<NodeId, NodeRecord>();
+  readonly sources: NodeSources;
+  readonly metrics: MetricRegistry;
+  readonly timeline = new EventTimeline(
+    (id) => this.nameOf(id),
+    (event) => this.notify((listener) => listener.onTimelineEvent?.(event)),
+  );
+  readonly #listeners = new Set<Partial<ChangeListener>>();
+
+  constructor(options: NetworkStateOptions) {
+    this.options = options;
+    this.sources = new NodeSources((id) => options.bundlesOf(id), options.kinds);
+    this.metrics = this.sources.metrics;
+  }
+
+  /** Creates the state object for a node, without adding it to the table of known nodes. */
+  create(id: NodeId, now: Now): NodeRecord {
+    return new NodeRecord(id, now.monotonicMs, this.sources);
+  }
+
+  /**
+   * Returns a node's state, adding the node if it is new. Returns undefined if the table is full, which the gossip
+   * engine's own limit should prevent.
+   */
+  getOrCreate(id: NodeId, now: Now): NodeRecord | undefined {
+    const known = this.nodes.get(id);
+    if (known !== undefined || this.nodes.size >= limits.maxOrigins) return known;
+    const node = this.create(id, now);
+    this.nodes.set(id, node);
+    return node;
+  }
+
+  delete(node: NodeRecord): void {
+    node.metrics.release();
+    this.sources.records.forget(node.id);
+    this.nodes.delete(node.id);
+  }
+
+  /**
+   * Returns the reason that Kubernetes gives for a node's absence, such as an eviction. Always returns null for a live
+   * node.
+   */
+  absenceOf(node: NodeRecord): Absence | null {
+    const podUid = node.state === 'alive' ? undefined : node.labels[podUidLabel];
+    const known = podUid === undefined ? null : (this.options.absenceOf?.(podUid) ?? null);
+    return known && { reason: known.reason, since: new Date(known.sinceMs).toISOString() };
+  }
+
+  nameOf(id: NodeId): string | null {
+    return this.nodes.get(id)?.name ?? null;
+  }
+
+  subscribe(listener: Partial<ChangeListener>): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  notify(call: (listener: Partial<ChangeListener>) => void): void {
+    for (const listener of this.#listeners) call(listener);
+  }
+
+  notifyChanged(id: NodeId, change: NodeChange = 'state'): void {
+    const node = this.nodes.get(id);
+    if (node !== undefined) node.cachedStatus = null;
+    this.notify((listener) => listener.onNodeChanged?.(id, change));
+  }
+}

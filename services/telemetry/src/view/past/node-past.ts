@@ -1,0 +1,125 @@
+/** Reads a node's past values from its published 24-hour history (PROTOCOL 4.11) and from its recent live values. */
+import type { MetricInfo, Span } from '@starling/contract';
+import { type Recap, recapSteps } from '../../history/format/recap.js';
+import { limits } from '@starling/gossip';
+import type { SampledValues } from './recent-samples.js';
+import { maxCalmGapMs, maxIdleGapMs, type PastValues } from './resample.js';
+
+/**
+ * Returns each metric's last hour and last day from a node's published history, optionally only for the given metrics.
+ */
+export function valuesOf(
+  { endMs, lag, series }: Recap,
+  metrics?: ReadonlySet<string>,
+): ReadonlyMap<string, readonly [PastValues, PastValues]> {
+  const hourStepMs = 1_000 * recapSteps.hour.seconds;
+  // Do not let a 5-minute mean fill in a short outage that the finer values of the last hour show as a gap.
+  const isKnownAt = (atMs: number) => {
+    const ago = 1 + Math.floor((endMs - atMs) / hourStepMs);
+    const isInHour = ago > 0 && series.some(({ hour }) => hour.length >= ago);
+    return !isInHour || series.some(({ hour }) => hour[hour.length - ago] !== undefined);
+  };
+  const wanted = series.filter(({ metric }) => metrics?.has(metric) ?? true);
+  return new Map(
+    wanted.map(({ metric, hour, day, dayMaxima }) => [
+      metric,
+      [
+        { endMs, stepMs: hourStepMs, means: hour },
+        {
+          endMs: endMs - lag * hourStepMs,
+          stepMs: 1_000 * recapSteps.day.seconds,
+          means: day,
+          maxima: dayMaxima,
+          isKnownAt,
+        },
+      ],
+    ]),
+  );
+}
+
+/**
+ * Converts recent live values to chart input. `offsetMs` turns their monotonic times into Unix times. Counters become
+ * rates.
+ */
+export function sampledValues(
+  samples: SampledValues,
+  type: MetricInfo['type'] | undefined,
+  offsetMs: number,
+): PastValues {
+  const { timesMs, values } = withSkippedValues(samples, type);
+  const means = values.map((value, i) => {
+    if (type !== 'counter') return value;
+    const rate = (1_000 * (value - (values[i - 1] ?? Number.NaN))) / ((timesMs[i] ?? 0) - (timesMs[i - 1] ?? 0));
+    return rate >= 0 && Number.isFinite(rate) ? rate : undefined;
+  });
+  return {
+    endMs: (timesMs.at(-1) ?? 0) + offsetMs,
+    // Treat each value as covering 25 % more than the usual time between values, so that a slightly late value leaves
+    // no gap in a chart.
+    stepMs: 1.25 * usualInterval(timesMs),
+    timesMs: timesMs.map((atMs) => atMs + offsetMs),
+    means,
+  };
+}
+
+/**
+ * Fills in the measurements that a calm node has not published, so that a chart has gaps only for outages. The skipped
+ * measurements showed no change: a gauge kept its value, and a counter grew steadily.
+ */
+function withSkippedValues(
+  samples: SampledValues,
+  type: MetricInfo['type'] | undefined,
+): Pick<SampledValues, 'timesMs' | 'values'> {
+  const timesMs: number[] = [];
+  const values: number[] = [];
+  for (const [i, atMs] of samples.timesMs.entries()) {
+    const value = samples.values[i] as number;
+    const previous = samples.values[i - 1] ?? value;
+    const gapMs = atMs - (samples.timesMs[i - 1] ?? atMs);
+    const hasSkipped = gapMs > maxIdleGapMs && gapMs <= Math.min(maxCalmGapMs, samples.unbrokenMs[i] ?? 0);
+    const steps = hasSkipped ? Math.max(2, Math.round(gapMs / limits.idleIntervalMs)) : 1;
+    for (let step = 1; step < steps; step++) {
+      timesMs.push(atMs - gapMs * (1 - step / steps));
+      values.push(type === 'counter' ? previous + ((value - previous) * step) / steps : previous);
+    }
+    timesMs.push(atMs);
+    values.push(value);
+  }
+  return { timesMs, values };
+}
+
+/**
+ * Returns the median of up to 30 intervals between samples. The median ignores long gaps in which the node was away.
+ */
+function usualInterval(timesMs: readonly number[]): number {
+  const skipped = Math.ceil(timesMs.length / 30);
+  const intervals: number[] = [];
+  for (let i = 1; i < timesMs.length; i += skipped) intervals.push((timesMs[i] ?? 0) - (timesMs[i - 1] ?? 0));
+  return intervals.sort((a, b) => a - b)[intervals.length >> 1] ?? 1_000;
+}
+
+/** Returns the periods in which the node has values, oldest first. */
+export function measuredPeriods(recap: Recap): Span[] {
+  const periods: { fromMs: number; toMs: number }[] = [];
+  const add = (fromMs: number, toMs: number) => {
+    const last = periods.at(-1);
+    if (last !== undefined && last.toMs >= fromMs) last.toMs = toMs;
+    else periods.push({ fromMs, toMs });
+  };
+  const hourSteps = Math.max(0, ...recap.series.map(({ hour }) => hour.length));
+  const hourStartMs = recap.endMs - hourSteps * 1_000 * recapSteps.hour.seconds;
+  for (const resolution of ['day', 'hour'] as const) {
+    const series = recap.series.map((one) => one[resolution]);
+    const stepMs = 1_000 * recapSteps[resolution].seconds;
+    const endMs = recap.endMs - (resolution === 'day' ? recap.lag * 1_000 * recapSteps.hour.seconds : 0);
+    const steps = Math.max(0, ...series.map(({ length }) => length));
+    for (let ago = steps; ago > 0; ago--) {
+      const fromMs = endMs - ago * stepMs;
+      // The day's history has one value for each 5 minutes. Ignore its last hour, because the hour's history is more
+      // precise.
+      const toMs = resolution === 'day' ? Math.min(fromMs + stepMs, hourStartMs) : fromMs + stepMs;
+      if (toMs > fromMs && series.some((means) => means[means.length - ago] !== undefined)) add(fromMs, toMs);
+    }
+  }
+  return periods;
+}
