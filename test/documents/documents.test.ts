@@ -48,14 +48,17 @@ describe('docs/develop/architecture.md', () => {
     textOf(document).split(/^#+ /m),
   );
 
-  it.each(['services/gossip/src', 'services/node/src', 'test'])('lists every folder of %s, and no other', (folder) => {
-    const section = sections.find((one) => one.split('\n', 1)[0]?.includes(`\`${folder}\``)) ?? '';
-    const rows = [...section.matchAll(/^\| `([a-z-]+)\/` \|/gm)].map(([, name]) => name);
-    const folders = readdirSync(join(root, folder)).filter(
-      (name) => !skippedFolders.has(name) && isNonEmptyFolder(join(root, folder, name)),
-    );
-    expect(rows.sort()).toEqual(folders.sort());
-  });
+  it.each(['services/gossip/src', 'services/telemetry/src', 'services/node/src', 'test'])(
+    'lists every folder of %s, and no other',
+    (folder) => {
+      const section = sections.find((one) => one.split('\n', 1)[0]?.includes(`\`${folder}\``)) ?? '';
+      const rows = [...section.matchAll(/^\| `([a-z-]+)\/` \|/gm)].map(([, name]) => name);
+      const folders = readdirSync(join(root, folder)).filter(
+        (name) => !skippedFolders.has(name) && isNonEmptyFolder(join(root, folder, name)),
+      );
+      expect(rows.sort()).toEqual(folders.sort());
+    },
+  );
 
   it('leads to every folder of the features', () => {
     const features = 'services/monitor/src';
@@ -65,7 +68,7 @@ describe('docs/develop/architecture.md', () => {
     const rowOf = (folder: string): string => new RegExp(`^\\| \`${folder}/\` \\|.*`, 'm').exec(text)?.[0] ?? '';
     const missing = foldersIn(features).flatMap((folder) => {
       if (rowOf(folder) === '') return folder;
-      const isArea = !['records', 'platform'].includes(folder);
+      const isArea = !['records', 'platform', 'watchers'].includes(folder);
       return isArea ? foldersIn(join(features, folder)).filter((name) => !rowOf(folder).includes(`\`${name}\``)) : [];
     });
     expect(missing).toEqual([]);
