@@ -49,8 +49,11 @@ const foldersIn = (path) =>
     entry.isDirectory() ? entry.name : [],
   );
 
-/** Adapters of the node: each folder but `wiring`, which joins them. */
-const adapters = foldersIn('services/node/src').filter((name) => name !== 'wiring');
+/** Adapters of the node: each folder but `wiring` and `monitor`, which join them. */
+const adapters = foldersIn('services/node/src').filter((name) => name !== 'wiring' && name !== 'monitor');
+
+/** The packages of a node, lowest first. A package imports no later package, not even a type. */
+const packages = ['gossip', 'runtime', 'network', 'contract', 'http', 'telemetry', 'monitor', 'node'];
 
 /** The parts of the network that do not know one another. The files beside their folders join them. */
 const networkParts = ['certificates', 'discovery', 'driver', 'identity', 'transport'];
@@ -60,7 +63,7 @@ const noEventEmitter = { regex: '^(node:)?events$', message: 'No EventEmitter: h
 const networkImports = [
   noEventEmitter,
   {
-    regex: '^@starling/(?!gossip|runtime(?!/http))|^(\\.\\./)+[\\w-]+/(src|dist)/',
+    regex: '^@starling/(?!gossip|runtime)|^(\\.\\./)+[\\w-]+/(src|dist)/',
     message: 'The network imports only gossip and runtime, so that it runs without the monitor.',
   },
 ];
@@ -95,6 +98,64 @@ export default tseslint.config(
       'no-restricted-imports': ['error', { patterns: [noEventEmitter] }],
     },
   },
+  {
+    files: [`services/{${packages.join(',')}}/src/**/*.ts`],
+    ignores: ['**/*.test.ts', '**/*.fixture.ts'],
+    rules: {
+      'import-x/no-restricted-paths': [
+        'error',
+        {
+          basePath: import.meta.dirname,
+          zones: packages.slice(0, -1).map((name, i) => ({
+            target: `services/${name}`,
+            from: packages.slice(i + 1).map((later) => `services/${later}`),
+            message: 'Imports point down only: the monitor imports telemetry, and telemetry imports the network.',
+          })),
+        },
+      ],
+    },
+  },
+  {
+    files: ['services/node/src/**/*.ts'],
+    ignores: ['**/*.test.ts', 'services/node/src/monitor/**'],
+    rules: {
+      'no-restricted-syntax': [
+        'error',
+        {
+          selector: [
+            ':matches(ImportDeclaration, ExportNamedDeclaration, ExportAllDeclaration)[source.value=/\\Wmonitor\\x2F/]',
+            'TSImportType Literal[value=/\\Wmonitor\\x2F/]',
+            'ImportExpression[source.value=/starling.monitor|monitor.src/]',
+          ].join(', '),
+          message:
+            'Only the folder monitor/ imports the monitor, and the rest of the node loads that folder with import().',
+        },
+      ],
+    },
+  },
+  {
+    files: ['services/*/src/**/*.ts'],
+    ignores: ['**/*.test.ts', 'services/{gossip,network}/**'],
+    rules: {
+      '@typescript-eslint/no-restricted-imports': [
+        'error',
+        {
+          name: '@starling/gossip',
+          importNames: ['createEngine', 'Engine'],
+          message: 'Use the interface `Member` of @starling/network.',
+        },
+      ],
+    },
+  },
+  ...[
+    ['runtime/src/**', '^@starling/(?!gossip)', 'The runtime imports only gossip.'],
+    ['runtime/src/basics', '^(?!\\./)', 'The basics also run in the browser.'],
+    ['contract/src/**', '^node:|^@starling/(?!runtime/basics$)', 'The contract also runs in the browser.'],
+  ].map(([folder, regex, message]) => ({
+    files: [`services/${folder}/*.ts`],
+    ignores: ['**/*.test.ts'],
+    rules: { 'no-restricted-imports': ['error', { patterns: [noEventEmitter, { regex, message }] }] },
+  })),
   {
     files: ['services/gossip/src/**/*.ts'],
     ignores: ['**/*.test.ts'],
@@ -186,8 +247,8 @@ export default tseslint.config(
     // These files implement the interfaces through which the features reach the machine and the network.
     ignores: [
       '**/*.{test,fixture}.ts',
-      `${telemetry}/machine/**`,
-      `${monitor}/platform/probes/**`,
+      `${telemetry}/{kubernetes,machine}/**`,
+      `${monitor}/{platform/probes,watchers}/**`,
       `${telemetry}/measuring/{mount-prober,platform,user-metrics,user-sources}.ts`,
       `${monitor}/alerting/notifications/*-client.ts`,
     ],
@@ -226,7 +287,7 @@ export default tseslint.config(
         {
           patterns: [
             {
-              regex: '^node:|^@starling/runtime|/node\\.js$',
+              regex: '^node:|^@starling/(runtime|http)|/node\\.js$',
               message: 'Records and findings are pure: they also run in the browser.',
             },
           ],
