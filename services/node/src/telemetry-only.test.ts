@@ -1,0 +1,28 @@
+import { recordKinds } from '@starling/monitor/record-kind-list';
+import { withdrawalsKind } from '@starling/monitor/core/rules/withdrawals';
+import type { KnownKind } from '@starling/telemetry/records/record-kind';
+import { expect, it } from 'vitest';
+import { createView, other } from '../../../test/support/network-view.js';
+import { commonHandlers } from './monitor/common-handlers.js';
+import { telemetryOnlyMode } from './telemetry-only.js';
+
+it('a node with telemetry only announces exactly the kinds of a full node', () => {
+  const listOf = (kinds: readonly KnownKind[]): string[] => kinds.map(({ name, number }) => `${name} ${number}`).sort();
+  expect(listOf(telemetryOnlyMode.kinds)).toEqual(listOf(recordKinds));
+});
+
+const withdrawals = [{ idHash: 1, reason: 'unmeasured' }] as const;
+
+it.each([
+  ['readable', [withdrawalsKind.encode(withdrawals)], withdrawals],
+  ['unreadable', [Uint8Array.of(9)], null],
+  ['absent', [], null],
+])('a node with telemetry only serves a record of the monitor that is %s', async (state, payloads, value) => {
+  const { now, core, view, apply } = createView({ kinds: telemetryOnlyMode.kinds });
+  const records = payloads.map((payload) => ({ kind: withdrawalsKind.number, payload }));
+  const descriptor = { name: 'plover', version: '1', labels: {}, metrics: [], slowMetrics: [] };
+  apply(core.merge({ origin: other, via: other, sequence: 1, descriptor, records }, now.monotonicMs));
+  const { getDecodedRecord } = commonHandlers(view, () => [], view);
+  const answer = await getDecodedRecord({ params: { id: other, kind: withdrawalsKind.name }, query: {} });
+  expect(answer).toMatchObject({ state, value });
+});
