@@ -150,6 +150,7 @@ describe('all documents', () => {
       ),
       ...named(/\b(Starling[A-Z]\w+)\b/g).filter(({ name }) => !alertNames.has(name)),
     ];
-    expect(unknown).toEqual([]);
+    // The changelog also names what was removed.
+    expect(unknown.filter(({ document }) => document !== 'CHANGELOG.md')).toEqual([]);
   });
 });

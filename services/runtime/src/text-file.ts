@@ -16,7 +16,7 @@ export function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 
 
 /**
  * Decodes a text that a user wrote. `source` names the text in the error.
- * @throws an error like those of the file system, with the code EILSEQ, if the text has another encoding
+ * @throws an error with the code EILSEQ, if the text has another encoding
  */
 export function decodeText(bytes: Uint8Array, source: string): string {
   try {

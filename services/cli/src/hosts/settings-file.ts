@@ -32,8 +32,8 @@ export function describeDoubtfulLines(text: string, path: string): string[] {
 }
 
 /**
- * Returns the variables of `environment` that systemd has made from the lines of a settings file, without the comments of those
- * lines. `EnvironmentFile` passes a comment after a value on as a part of that value, and keeps spaces inside quotes.
+ * Returns the variables of `environment` that systemd has made from the lines of a settings file, without the comments of the
+ * file. `EnvironmentFile` passes a comment after a value on as a part of that value, and keeps spaces inside quotes.
  */
 export function withoutFileComments(text: string, environment: NodeJS.ProcessEnv): Variables {
   const variables: Record<string, string> = {};

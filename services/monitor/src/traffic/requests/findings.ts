@@ -167,7 +167,7 @@ function subjectOfSite(site: string, group: readonly PlacedCounter[], view: Find
   return subjectId('check', isLocal ? node : '', site);
 }
 
-/** `STARLING_ENTRANCES=show` also stops the messages about the requests of those sites. */
+/** `STARLING_ENTRANCES=show` also stops the messages about the requests of the sites that it only shows. */
 function isOnlyShown(group: Group, view: FinderView): boolean {
   const [{ node, unit }] = group;
   const entrances = agreedEntrances(view).shown.filter(
