@@ -15,12 +15,16 @@ export function load(url, context, nextLoad) {
 }`;
 const registration = `import { register } from 'node:module'; register(${JSON.stringify(asModuleUrl(hooks))});`;
 
-/** Runs an ES module in a new process at the root of the repository. Returns the imported files, relative to that root. */
-export function modulesLoadedBy(program: string): string[] {
-  const output = execFileSync(process.execPath, ['--import', asModuleUrl(registration), '--input-type=module'], {
-    cwd: root,
-    input: program,
-    encoding: 'utf8',
-  });
+/** With these flags, Node.js prints each file that it imports. `loadedModulesIn` reads that output. */
+export const moduleLoggingFlags = ['--import', asModuleUrl(registration)];
+
+/** Returns the imported files, relative to the root of the repository. */
+export function loadedModulesIn(output: string): string[] {
   return Array.from(output.matchAll(/^loaded (file:.+)$/gm), ([, url = '']) => relative(root, fileURLToPath(url)));
+}
+
+/** Runs an ES module in a new process at the root of the repository, and returns the imported files. */
+export function modulesLoadedBy(program: string): string[] {
+  const options = { cwd: root, input: program, encoding: 'utf8' } as const;
+  return loadedModulesIn(execFileSync(process.execPath, [...moduleLoggingFlags, '--input-type=module'], options));
 }
