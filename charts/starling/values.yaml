@@ -480,7 +480,7 @@ monitoring:
     labels: {}
     # -- Labels of every alert; `severity` overrides that of the chart
     alertLabels: {}
-    # -- `cause`: an alert name for each cause, such as `StarlingRaidDegraded`. `shared`: most causes are `StarlingFinding`, so that one critical finding can inhibit all warnings.
+    # -- `cause`: an alert name for each cause, such as `StarlingRaidDegraded`. `shared`: most causes are `StarlingFinding`, so that one critical finding can inhibit all warnings
     alertNames: cause
     # -- Address of a copy of the folder `docs`, for the annotation `runbook_url`
     manualUrl: ""
@@ -498,7 +498,7 @@ monitoring:
 networkPolicy:
   # -- Create network policies that allow only the traffic that Starling needs
   enabled: false
-  # -- Let the nodes open TCP connections to all pods, and to the ports 80 and 443 of any address, for sites, checks and metrics. With `false`, no site is watched unless you set `node.entrances` and `extraEgress`.
+  # -- Let the nodes open TCP connections to all pods, and to the ports 80 and 443 of any address, for sites, checks and metrics. With `false`, no site is watched unless you set `node.entrances` and `extraEgress`
   allowProbes: true
   # -- Restrict the nodes' API port to the web UI, `helm test` and `apiFrom`, even if `enabled` is false. That policy admits every source to the nodes' other ports, also where your own policy has closed them
   guardApi: false

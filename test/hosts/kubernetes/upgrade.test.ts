@@ -114,6 +114,20 @@ describe(`upgrade and removal${withoutPrevious}`, () => {
     },
   );
 
+  it('the chart sees which APIs the cluster lacks, as it does for cert-manager', async () => {
+    const [absent, present] = ['absent.example/v1', 'cert-manager.io/v1'].map(
+      (api) => `{{ include "starling.lacksApi" (list . "${api}") }}`,
+    );
+    const object = `{apiVersion: v1, kind: ConfigMap, metadata: {name: lacks-${absent}-${present}-end}}`;
+    const options = [
+      '--reset-then-reuse-values',
+      '--dry-run=server',
+      '--set-json',
+      `extraObjects=${JSON.stringify([object])}`,
+    ];
+    expect(await helm(['upgrade', release, chart, '--namespace', namespace, ...options])).toContain('lacks-true--end');
+  });
+
   it('uninstall leaves only what the manual lists, and its commands remove it', async () => {
     expect(await policies()).toContain(namespace);
     await helm(['uninstall', release, '--namespace', namespace, '--wait']);
