@@ -19,7 +19,7 @@ export function recordKindsPage(): string {
     'Kinds of records',
     `The records that features publish. Clause 4.5 of [the protocol](../PROTOCOL.md) has the kinds that the protocol reads
 itself, and 9.2 explains volatile kinds. \`test/protocol/vectors/payloads.json\` has examples of each kind below.
-[Extending](../develop/extending.md#the-room-for-records) explains priorities and shrinking.
+[Extending](../develop/extending.md#the-room-for-records) explains priorities and shrinking. The number 53 is reserved.
 
 ${table(['Number', 'Kind', 'Most bytes', 'Priority', 'Shrinks', 'Volatile', 'Content'], rows)}`,
   );

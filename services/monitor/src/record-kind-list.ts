@@ -1,5 +1,8 @@
-import * as listedKinds from './record-kinds.js';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { telemetryKinds } from '@starling/telemetry/telemetry-kinds';
+import * as monitorKinds from './record-kinds.js';
 
-/** Every kind of record that a full node publishes and reads. */
-export const recordKinds: readonly RecordKind[] = Object.values(listedKinds);
+/** Every kind of record that a full node publishes and reads, sorted by name. */
+export const recordKinds: readonly RecordKind[] = [...telemetryKinds, ...Object.values(monitorKinds)].sort((a, b) =>
+  a.name < b.name ? -1 : 1,
+);

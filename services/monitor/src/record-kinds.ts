@@ -1,30 +1,23 @@
-/** The list of all types of records that features publish, one line each. */
+/** The list of the kinds of records that the monitor publishes, one line each. */
 export { clusterHealthKind } from './kubernetes/cluster-health/record.js';
-export { conditionsKind } from '@starling/telemetry/records/conditions';
 export { rulesKind } from './core/rules/rules-record.js';
 export { withdrawalsKind } from './core/rules/withdrawals.js';
 export { consumersKind } from './host/consumers/record.js';
 export { containersKind } from './kubernetes/pods/record.js';
 export { dependenciesKind } from './records/used-ports.js';
 export { clientTraitsKind } from './traffic/dependencies/traits.js';
-export { blindSpotsKind } from '@starling/telemetry/records/blind-spots';
 export { localServicesKind } from './traffic/common/local-services-record.js';
 export { servedPortsKind } from './records/served-ports.js';
 export { resolverHealthKind } from './host/expectations/resolver-health.js';
 export { expectationsKind, retireRequestsKind } from './host/expectations/record.js';
-export { incrementKind } from '@starling/telemetry/history/increment';
-export { recapKind } from '@starling/telemetry/history/format/recap';
 export { machinesKind } from './records/kubernetes/machines-record.js';
 export { linksKind } from './members/links/record.js';
 export { notificationsKind, receiversKind, senderKind } from './records/notification-records.js';
 export { receiptsKind } from './alerting/common/receipts-record.js';
-export { restartsKind } from '@starling/telemetry/records/restarts';
 export { silencesKind } from './alerting/silences/record.js';
-export { revocationsAppliedKind, revocationsKind } from '@starling/telemetry/members/revocations/record';
 export { incidentNotesKind } from './past/reports/record.js';
 export { lostSendersKind } from './alerting/notifications/lost-senders-record.js';
 export { pageKind } from './alerting/notifications/page-record.js';
-export { seedsKind } from '@starling/telemetry/members/seeds/record';
 export { outagesKind } from './members/presence/flapping.js';
 export {
   checkQualityKind,
@@ -41,19 +34,14 @@ export { requestCountsKind } from './records/request-counts.js';
 export { listeningPeersKind, stallsKind } from './records/stalls.js';
 export { policyKind, policyStatusKind } from './core/policy/record.js';
 export { journalKind } from './past/changes/record.js';
-export { recapDetailKind } from '@starling/telemetry/history/format/recap-detail';
-export { monthKind, yearKind } from '@starling/telemetry/history/format/long-recap';
 export { workloadsKind } from './records/kubernetes/workloads-record.js';
 export { portUnitsKind, suspicionsKind } from './host/expectations/evidence.js';
 export { clusterDetailsKind } from './kubernetes/cluster-health/details-record.js';
 export { endingsKind } from './host/expectations/endings.js';
-export { ephemeralKind } from '@starling/telemetry/members/ephemeral/record';
 export { conditionFactsKind } from './core/rules/facts.js';
 export { podReportsKind, serviceReportsKind } from './traffic/common/service-reports.js';
 export { podEdgesKind } from './records/kubernetes/pod-edges.js';
 export { servicesKind } from './host/consumers/services-record.js';
 export { containerStatesKind } from './records/container-states.js';
 export { containerLinksKind } from './traffic/dependencies/containers/links.js';
-export { traceKind } from '@starling/telemetry/traces/record';
 export { cutKind } from './records/cut-record.js';
-export { signOutsKind } from '@starling/telemetry/members/sign-outs/record';

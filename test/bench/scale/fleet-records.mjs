@@ -11,6 +11,8 @@ import { clusterParts } from '../../../services/monitor/dist/kubernetes/cluster-
 import { policyVersionOf } from '../../../services/monitor/dist/core/policy/packing.js';
 import { readPolicy } from '../../../services/monitor/dist/core/policy/policy.js';
 import * as kinds from '../../../services/monitor/dist/record-kinds.js';
+import { conditionsKind } from '../../../services/telemetry/dist/records/conditions.js';
+import { restartsKind } from '../../../services/telemetry/dist/records/restarts.js';
 import { tagOf } from '../../../services/monitor/dist/records/served-ports.js';
 
 const hourMs = 3_600_000;
@@ -79,12 +81,12 @@ export function featureSources(index, identities, checks = []) {
   const parts = clusterParts.map((part) => ({ part, state: 'working', sinceMs: 0, reason: '', strip: passingDay }));
   return [
     constant(kinds.policyStatusKind, policyStatus),
-    constant(kinds.restartsKind, [{ atMs: startedAtMs - index, isAfterCrash: false, isAfterBoot: true }]),
+    constant(restartsKind, [{ atMs: startedAtMs - index, isAfterCrash: false, isAfterBoot: true }]),
     constant(kinds.clusterHealthKind, { atMs: startedAtMs - index, windowMs: 60_000, parts }),
     constant(kinds.expectationsKind, expectationsOf(index)),
     ...(identities.length > 0 && index <= maxVictims
       ? incidentSources(index, identities[0])
-      : [sourceOf(kinds.conditionsKind, conditionSchedule())]),
+      : [sourceOf(conditionsKind, conditionSchedule())]),
     sourceOf(kinds.linksKind, { changedAt: every(30_000), valueAt: () => linksOf(index, identities) }),
     { ...sourceOf(kinds.journalKind, { changedAt: every(hourMs), valueAt: journalAt }), isRepublished: false },
     ...(checks.length === 0
@@ -133,7 +135,7 @@ function incidentSources(index, database) {
     hints: [],
   });
   return [
-    sourceOf(kinds.conditionsKind, {
+    sourceOf(conditionsKind, {
       changedAt,
       valueAt: (atMs) => (atMs === 0 ? [] : [{ ...condition, sinceMs: atMs }]),
     }),

@@ -1,4 +1,4 @@
-/** The source of the metrics that a container or pod offers (host/metrics/applications). */
+/** The source of the metrics that a container or pod offers (host/applications of the monitor). */
 
 const prefix = 'app ';
 

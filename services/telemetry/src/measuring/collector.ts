@@ -1,16 +1,7 @@
 /**
- * A collector measures one part of the machine. It is one file in collectors/ and one line in collectors/index.ts:
+ * A collector measures one part of the machine. "A collector" in docs/develop/extending.md has an example.
  *
- *     export const entropy: Collector = {
- *       name: 'entropy',
- *       description: 'Bits in the random pool of the kernel',
- *       speed: 'slow',
- *       open: ({ readRequired }) => () => [
- *         { metric: gauge('starling.entropy', 'bit', rounding.whole), value: parseNumber(readRequired('/proc/sys/kernel/random/entropy_avail')) },
- *       ],
- *     };
- *
- * It may throw: `Unmeasurable` lists it as not measured, and any other error is a condition.
+ * A collector may throw: `Unmeasurable` lists the collector as not measured, and any other error is a condition.
  */
 import type { AskMounts } from '../machine/host.js';
 import type { Machine } from '../machine/machine.js';

@@ -1,6 +1,6 @@
 /**
  * Turns readings of the machine into inputs of the engine: samples, and a new descriptor when the metrics changed.
- * To publish a new metric, see telemetry/collector.ts.
+ * To publish a new metric, see collector.ts.
  */
 import type { RankedReading as Reading } from './reading.js';
 import { selectionKeyOf, selectSeries } from './selection.js';
@@ -24,7 +24,7 @@ export interface SamplerOptions {
   readonly scheduler: Scheduler;
   /** The own name, version and labels. */
   readonly identity: Pick<Descriptor, 'name' | 'version' | 'labels'>;
-  /** Called when other metrics than before cannot be published, with their ids and reasons. */
+  /** Called when the set of metrics that cannot be published changes, with their ids and reasons. */
   readonly onOmitted: (metrics: Readonly<Record<string, string>>) => void;
 }
 

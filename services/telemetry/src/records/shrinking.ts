@@ -1,4 +1,4 @@
-/** How the value of a record becomes smaller when its node lacks room (core/record-publisher.ts). */
+/** How the value of a record becomes smaller when its node lacks room (records/record-publisher.ts). */
 import type { RecordKind, Shrinking } from './record-kind.js';
 
 /** Shrinks a list from its end, so the feature must state the most important items first. */

@@ -1,7 +1,7 @@
 /**
  * Gives every service, site and custom metric a past, without a central store.
  *
- * The replicated history (past/history) has room for 16 series of a machine, because every node holds it. So each node
+ * The replicated history (history/) has room for 16 series of a machine, because every node holds it. So each node
  * keeps a year of up to 2,000 of its own series in files of a fixed size (store/), and the question travels instead of the
  * data. The node whose API is read asks the machines over the gossip (asker.ts). Each machine answers with its largest lines
  * and the rest (own-answers.ts). The asker adds the answers up, names the machines that are missing, and fills them in from

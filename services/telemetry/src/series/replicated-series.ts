@@ -1,5 +1,5 @@
 /**
- * Reads series out of the replicated history (past/history). They fill in for a machine that does not answer, and for the
+ * Reads series out of the replicated history (history/). They fill in for a machine that does not answer, and for the
  * time before a machine's own store began.
  */
 import { isTimestamp } from '@starling/contract';

@@ -1,6 +1,6 @@
 /**
  * The one recorder of a node. It turns the readings of the machine and the series of the features into rates and weights,
- * from which the node's own store (past/series) and the replicated history (past/history) take their selections.
+ * from which the node's own store (series/) and the replicated history (history/) take their selections.
  */
 import { metricId } from '@starling/gossip';
 import { isOfApplication } from '../measuring/application-source.js';
@@ -11,7 +11,7 @@ import { machineSource, type MeasurementGaps, noGaps, type RecordedValue, type S
 interface RecorderInput extends Pick<SeriesReading, 'metric' | 'value'> {
   readonly source?: string;
   readonly sources?: readonly string[] | undefined;
-  /** The rank that the collectors give to a reading (host/metrics/reading.ts). */
+  /** The rank that the collectors give to a reading (measuring/reading.ts). */
   readonly rank?: string;
   readonly isCut?: boolean;
   readonly isInterrupted?: boolean;

@@ -1,4 +1,4 @@
-/** What a feature hands to the recorder through its hook `series`. The node keeps a year of each series (past/series). */
+/** What a feature hands to the recorder through its hook `series`. The node keeps a year of each series (series/). */
 import type { MetricDefinition } from '@starling/gossip';
 
 export type SeriesMetric = Pick<MetricDefinition, 'name' | 'attributes' | 'unit' | 'type'>;

@@ -8,7 +8,7 @@
  *     shop.example on web-1: a part of the configuration is closed to Starling. Let the node's user read its files.
  *
  * Only the node that has watched a subject knows that the subject is lost. It marks the gap in its record
- * (core/blind-spots.ts, traffic/entrances/site-losses.ts), and every node makes one warning of the marked gaps that have
+ * (services/telemetry/src/records/blind-spots.ts, traffic/entrances/site-losses.ts), and every node makes one warning of the marked gaps that have
  * one reason (findings.ts). A new reason is one row of `gapReasons` in the contract.
  */
 import { countGaps, groupBy } from '@starling/contract';

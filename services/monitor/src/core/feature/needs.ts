@@ -75,7 +75,7 @@ export interface FindingResults {
   readonly loggedIncidents: () => readonly LoggedIncident[];
   /** Adds incidents that have ended, and that other nodes have seen, to the incident log. */
   readonly adoptIncidents: (incidents: readonly LoggedIncident[]) => void;
-  /** Pass this switch to each table of exceptions (core/exceptions.ts). */
+  /** Pass this switch to each table of exceptions (core/findings/exceptions.ts). */
   readonly exceptions: ExceptionSwitch;
 }
 

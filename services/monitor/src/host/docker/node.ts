@@ -2,7 +2,7 @@
  * Reports the containers of Docker and Podman that crash, are unhealthy or stay away (docs/detect/containers.md).
  *
  * With `STARLING_DOCKER`, the machine's reader knows each container by its Compose service or its name, and how its last run has ended
- * (platform/machine/container-engine.ts). A container is then a `unit` of the graph, so ports, edges, changes and the examination
+ * (services/telemetry/src/machine/container-engine.ts). A container is then a `unit` of the graph, so ports, edges, changes and the examination
  * treat the container like a systemd unit. This feature publishes the containers in trouble (faults.ts):
  *
  *     nas: shop/db was killed for lack of memory (exit code 137)

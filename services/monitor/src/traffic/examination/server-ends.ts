@@ -1,6 +1,6 @@
 /**
  * Reads the waits of a network namespace from /proc/PID/net/tcp, where `ss` cannot be asked. That table shows a wait only at
- * the server's end, and without its duration: the request is unread, or the socket is late (platform/machine/connections.ts).
+ * the server's end, and without its duration: the request is unread, or the socket is late (services/telemetry/src/machine/connections.ts).
  *
  * An idle connection whose last answer was slow is late too. So one late connection among prompt connections proves
  * nothing, whereas a lock makes requests pile up, or makes one connection after another late.
