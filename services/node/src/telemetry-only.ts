@@ -2,18 +2,18 @@
  * The mode of a node with `STARLING_TELEMETRY_ONLY=true`. Such a node measures its machine, gossips and serves its view, but
  * has no findings. It does not open the monitor's files, so they are unchanged when the monitor is switched on again.
  */
+import type { Now } from '@starling/gossip';
+import { type SettingDefinition, variableOf } from '@starling/runtime';
 import { settingsOfList } from '@starling/telemetry/feature/feature-list';
 import { telemetryFeatures } from '@starling/telemetry/telemetry-features';
-import { type SettingDefinition, variableOf } from '@starling/runtime';
-import { monitorSettingNames } from './monitor-setting-names.js';
-import { type Environment, readSettingsWith, type Settings } from './own-settings.js';
-import type { NodeMode } from './wiring/mode.js';
-import type { Now } from '@starling/gossip';
 import { telemetryKinds } from '@starling/telemetry/telemetry-kinds';
 import type { NetworkReader } from '@starling/telemetry/view/network-reader';
 import type { MonitorHandlers } from './api/api-types.js';
 import { monitorKindNumbers } from './monitor-kind-numbers.js';
+import { monitorSettingNames } from './monitor-setting-names.js';
+import { type Environment, readSettingsWith, type Settings } from './own-settings.js';
 import { featureResources } from './wiring/features.js';
+import type { NodeMode } from './wiring/mode.js';
 
 export const telemetryOnlyMode: NodeMode = {
   kinds: [...telemetryKinds, ...Object.entries(monitorKindNumbers).map(([name, number]) => ({ name, number }))],

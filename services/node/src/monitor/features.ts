@@ -1,20 +1,20 @@
 /** Starts the features of the monitor, with the context and the services that telemetry alone does not need. */
 import { performance } from 'node:perf_hooks';
 import type { OwnMachine, RunningFeature } from '@starling/monitor/core/feature/feature';
+import { guardedHooksOf } from '@starling/monitor/core/feature/guarded-hooks';
 import type { Links } from '@starling/monitor/core/feature/links';
 import type { NodeServices } from '@starling/monitor/core/feature/needs';
 import type { ExceptionSwitch } from '@starling/monitor/core/findings/exceptions';
 import type { Findings } from '@starling/monitor/core/findings/findings';
+import { networkIncidents } from '@starling/monitor/network-incidents';
 import { nodeFeatures } from '@starling/monitor/node-features';
 import type { Cluster } from '@starling/monitor/platform/kubernetes/cluster';
 import { recordKinds } from '@starling/monitor/record-kind-list';
+import type { Watchers } from '@starling/monitor/watchers/watchers';
 import type { CertificateSource, Member } from '@starling/network';
 import { formatHostPort } from '@starling/runtime';
 import type { FeatureList, ListOffers } from '@starling/telemetry/feature/feature-list';
 import type { NodeServices as TelemetryServices } from '@starling/telemetry/feature/needs';
-import { guardedHooksOf } from '@starling/monitor/core/feature/guarded-hooks';
-import { networkIncidents } from '@starling/monitor/network-incidents';
-import type { Watchers } from '@starling/monitor/watchers/watchers';
 import type { NodeBase } from '../wiring/base.js';
 import { type FeatureDependencies, featureResources, type RunningFeatures } from '../wiring/features.js';
 import { watchErrorLogger } from '../wiring/kubernetes.js';

@@ -14,15 +14,15 @@ import {
   type WholeIncident,
   wholeIncidentsOf,
 } from '@starling/contract';
-import { describeIncident } from '@starling/monitor/core/incidents/incident';
-import { headlineOfIncident } from '@starling/monitor/past/reports/headline';
-import { incidentLimits } from '@starling/monitor/core/incidents/incident-log';
-import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
 import type { Now } from '@starling/gossip';
-import type { NetworkReader } from '@starling/telemetry/view/network-reader';
-import { findGaps, type Gap } from './data-gaps.js';
-import { readQueryTime } from '../api/time-query.js';
+import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
+import { describeIncident } from '@starling/monitor/core/incidents/incident';
+import { incidentLimits } from '@starling/monitor/core/incidents/incident-log';
 import { networkEvents, networkIncidents } from '@starling/monitor/network-incidents';
+import { headlineOfIncident } from '@starling/monitor/past/reports/headline';
+import type { NetworkReader } from '@starling/telemetry/view/network-reader';
+import { readQueryTime } from '../api/time-query.js';
+import { findGaps, type Gap } from './data-gaps.js';
 import type { IncidentsReader } from './incident-handlers.js';
 
 const maxEntriesOfType = 1_000;

@@ -1,5 +1,8 @@
 /** Starts a list of features, and passes them what happens in the node. */
 import type { RouteHandlers } from '@starling/contract';
+import type { EngineEvent, Now } from '@starling/gossip';
+import type { Registry } from '@starling/http';
+import { StartError } from '@starling/network';
 import {
   type FeatureContext,
   FeatureStartError,
@@ -7,17 +10,14 @@ import {
   type RunningFeature,
 } from '@starling/telemetry/feature/feature';
 import type { FeatureList, ListedFeature, ListOffers } from '@starling/telemetry/feature/feature-list';
+import { type IsolatedFeature, type IsolatedParts, startIsolated } from '@starling/telemetry/feature/isolation';
 import type { NodeServices } from '@starling/telemetry/feature/needs';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { RecordPublisher } from '@starling/telemetry/records/record-publisher';
 import { SeriesRecorder } from '@starling/telemetry/series/series-recorder';
-import type { EngineEvent, Now } from '@starling/gossip';
-import { StartError } from '@starling/network';
-import type { Registry } from '@starling/http';
-import { type IsolatedFeature, type IsolatedParts, startIsolated } from '@starling/telemetry/feature/isolation';
 import type { NodeBase } from './base.js';
 import type { OpenCertificates } from './certificates.js';
 import type { Gossip } from './gossip.js';
-import type { RecordKind } from '@starling/telemetry/records/record-kind';
 
 export interface FeatureDependencies extends Pick<Gossip, 'member' | 'view'> {
   readonly certificates: OpenCertificates;

@@ -1,15 +1,15 @@
 /** Makes this node the application of a member of the network, and builds the view from the member's events. */
-import { longKinds } from '@starling/telemetry/history/format/long-recap';
 import type { EngineEvent, Now } from '@starling/gossip';
 import { type Application, type CertificateSource, createMember, type Member } from '@starling/network';
-import type { Kubernetes } from '../kubernetes/kubernetes.js';
+import { longKinds } from '@starling/telemetry/history/format/long-recap';
+import type { KnownKind } from '@starling/telemetry/records/record-kind';
+import { NetworkState } from '@starling/telemetry/view/network-state';
 import { EventLog, logKeyUse } from '../health/event-log.js';
 import { IsolationLog } from '../health/isolation-log.js';
+import type { Kubernetes } from '../kubernetes/kubernetes.js';
 import type { Settings } from '../own-settings.js';
-import { NetworkState } from '@starling/telemetry/view/network-state';
 import type { NodeBase } from './base.js';
 import { startKubernetes } from './kubernetes.js';
-import type { KnownKind } from '@starling/telemetry/records/record-kind';
 
 export interface GossipOptions {
   readonly kinds: readonly KnownKind[];

@@ -4,21 +4,21 @@ import type { MetricsPort } from '@starling/http';
 import { type CertificateSource, type Member, withListenErrors } from '@starling/network';
 import { checkExposition } from '@starling/telemetry/prometheus/check-exposition';
 import { maxForeignFindings, selectFindings } from '@starling/telemetry/prometheus/finding-selection';
-import { createMetrics, type Metrics } from '@starling/telemetry/prometheus/process-metrics';
 import {
   type ExpositionOptions,
   machineExposition,
   networkExposition,
 } from '@starling/telemetry/prometheus/network-exposition';
-import { readinessOf } from '../health/readiness.js';
+import { createMetrics, type Metrics } from '@starling/telemetry/prometheus/process-metrics';
 import { ScrapeRhythm, valuesAt } from '@starling/telemetry/prometheus/scrape-rhythm';
 import { nodeExposition, nodeMetricsPath, scrapeTargets } from '@starling/telemetry/prometheus/scrape-targets';
+import type { KnownKind } from '@starling/telemetry/records/record-kind';
 import type { FindingsReader } from '@starling/telemetry/view/network-reader';
 import { NetworkState } from '@starling/telemetry/view/network-state';
+import type { Api } from '../api/api-types.js';
+import { readinessOf } from '../health/readiness.js';
 import type { NodeBase } from './base.js';
 import type { Measuring } from './measuring.js';
-import type { Api } from '../api/api-types.js';
-import type { KnownKind } from '@starling/telemetry/records/record-kind';
 
 export interface StartedParts {
   readonly view: NetworkState;

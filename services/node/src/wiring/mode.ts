@@ -1,11 +1,11 @@
 /** The difference between a full node (monitor/monitor.ts) and a node with telemetry only (telemetry-only.ts). */
-import type { ListOffers } from '@starling/telemetry/feature/feature-list';
 import type { EngineEvent, Now } from '@starling/gossip';
+import type { ListOffers } from '@starling/telemetry/feature/feature-list';
+import type { KnownKind } from '@starling/telemetry/records/record-kind';
 import type { FindingsReader } from '@starling/telemetry/view/network-reader';
+import type { ApiOptions } from '../api/api-types.js';
 import type { NodeBase } from './base.js';
 import type { FeatureDependencies, RunningFeatures } from './features.js';
-import type { KnownKind } from '@starling/telemetry/records/record-kind';
-import type { ApiOptions } from '../api/api-types.js';
 
 export type OnStop = (stop: () => Promise<void> | void) => void;
 
