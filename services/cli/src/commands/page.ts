@@ -41,6 +41,6 @@ function describeRoute(pageUrl: string): string {
   if (isServedDirectly(pageUrl))
     return 'That address has no TLS, so use it only in a private network. A gateway whose gateway.env has STARLING_GATEWAY_LISTEN keeps that address.';
   if (isLoopbackUrl(pageUrl))
-    return 'A gateway that listened on all addresses now listens only on the loopback address. Reach it with "ssh -L".';
+    return 'A gateway of 0.10.0 or later that listened on all addresses now listens only on the loopback address. Reach it with "ssh -L".';
   return 'Point a reverse proxy or a tunnel at the gateway of a host with --page. A port that is open without TLS stays open: to close it, delete STARLING_GATEWAY_LISTEN from gateway.env, and restart the gateway.';
 }

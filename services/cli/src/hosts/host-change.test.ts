@@ -71,6 +71,21 @@ async function setUp(...initFlags: string[]) {
   return { folder, operator, invite, deliver, answerWith };
 }
 
+it.each([
+  ['', 'all'],
+  ['STARLING_GATEWAY_TOKEN_SCOPE=remote', 'all'],
+  ['STARLING_GATEWAY_TOKEN_SCOPE=write', 'write'],
+])(
+  'a gateway with "%s" that gets an outer address stores the scope %s, which outlasts a rollback',
+  async (line, scope) => {
+    const { invite } = await setUp();
+    const { host } = await invite('web-1', '--page');
+    writeFileSync(host.settingsFile('gateway'), `${line}\n`);
+    applyHostChange(host, { name: 'web-1', cluster: 'starling', pageUrl: 'https://monitor.example.org/' });
+    expect(host.variables('gateway')['STARLING_GATEWAY_TOKEN_SCOPE']).toBe(scope);
+  },
+);
+
 it('the first host with the web UI gives all hosts their links, and only its port opens', async () => {
   const { folder, operator, invite } = await setUp();
   const first = await invite('web-1', '--page');
