@@ -317,7 +317,7 @@ ui:
       name: ""
       # -- Its key
       key: token
-    # -- What needs the token: `all`, or only `write` (silences, forgetting a node, test notifications). `none`: your own login guards the web UI, which then opens without a token
+    # -- What needs the token: `all`, or only `write` (silences, forgetting a node, test notifications). `none`: your own login guards the web UI, so `ingress`, `httpRoute` or `access=cluster` may open it without a token
     scope: all
   # -- `fatal`, `error`, `warn`, `info`, `debug` or `trace`
   logLevel: info

@@ -59,7 +59,6 @@ describe.skipIf(helmSkipReason !== '')(`the objects of the chart${helmSkipReason
 
   it.each([
     ['node.topologySpread.enabled=false', 'Set node.topologySpreadConstraints instead'],
-    ['rbac=null', 'Use --reset-then-reuse-values instead'],
     ['ui.access=cluster', 'set ui.token.secret.name=ui-token'],
   ])('are refused with %s, and the error names the step', (values, advice) => {
     expect(() => objects(['--set', values])).toThrow(new RegExp(`${advice}[^]*${step}`));
@@ -81,12 +80,16 @@ describe.skipIf(skipReason !== '')(`the values of ${lastRelease}${skipReason}`, 
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
+  it('are refused as defaults, which would let everybody read the web UI', () => {
+    expect(() => render(reusing)).toThrow(new RegExp(`Use --reset-then-reuse-values instead[^]*${step}`));
+  });
+
   it("render with today's templates, and keep every object, selector, volume and probe", () => {
     for (const variant of readdirSync(join(released, 'ci'))) {
       const values = ['--values', join(released, 'ci', variant)];
       // This variant opens the web UI, which needs a token since 0.10.0.
       if (variant === 'everything.yaml') values.push('--set', 'ui.token.secret.name=t');
-      const upgraded = render(reusing, ...values);
+      const upgraded = render(chart, ...values, '--set', 'networkPolicy.guardApi=true');
       for (const before of render(released, ...values)) {
         if (before.metadata.name === 'starling-choices') continue;
         const after = findObject(upgraded, before.kind, before.metadata.name);

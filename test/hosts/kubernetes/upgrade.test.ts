@@ -84,8 +84,8 @@ function countWebUis(): Promise<string> {
 }
 
 describe(`upgrade and removal${withoutPrevious}`, () => {
-  // In this order, since the second replaces the defaults of the release with today's.
-  const options = ['--reuse-values', '--reset-then-reuse-values'];
+  // The chart refuses the defaults of the last release, so the first option must replace them.
+  const options = ['--reset-then-reuse-values', '--reuse-values'];
 
   it.each(options)('%s keeps the identity of every node and marks no node as failed', async (option) => {
     const identities = async () =>
