@@ -46,6 +46,7 @@ export { clusterTag, credentialRecord, epochMs, maxDatagramBytes, roleKinds, typ
 export const metrics = [{ name: 'm', attributes: {}, unit: '1', type: 'gauge' as const, exponent: 0 }];
 
 export interface RigOptions {
+  readonly kindRoles?: typeof kindRoles;
   readonly seed?: number;
   readonly incarnation?: number;
   readonly advertise?: string | null;
@@ -98,7 +99,7 @@ export class CoreRig {
       sampleIntervalMs: 1_000,
       connections: { type: 'logarithmic' },
       understoodKinds: options.understoodKinds ?? [],
-      kindRoles,
+      kindRoles: options.kindRoles ?? kindRoles,
       capabilities: options.capabilities ?? [],
       isIdleEnabled: options.isIdleEnabled ?? false,
       compression: options.compression,

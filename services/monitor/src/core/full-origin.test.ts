@@ -13,7 +13,8 @@ it.each([1, 2, 3, 4, 5, 6])('an origin whose reports fill their room keeps every
     kind: number,
     payload: new Uint8Array(Math.floor(maxBytes * share)),
   }));
-  const rig = new CoreRig();
+  const kindRoles = new Map(recordKinds.flatMap(({ number, role }) => (role === undefined ? [] : [[number, role]])));
+  const rig = new CoreRig({ kindRoles });
   const sample = (count: number): void => {
     for (let index = 0; index < count; index++) {
       rig.feed({ type: 'sampled', values: [1] });

@@ -7,7 +7,7 @@ import { Machine, telemetryAt } from './machine.fixture.js';
 import { askMountHelper } from './mount-helper.js';
 
 const volumes = '/var/lib/kubelet/pods/3fa85f64-5717-4562-b3fc-2c963f66afa6/volumes';
-const script = join(import.meta.dirname, '../../../../../charts/starling/files/mount-helper.mjs');
+const script = join(import.meta.dirname, '../../../../charts/starling/files/mount-helper.mjs');
 
 it.runIf(isLinux)(`measures through the helper, and names a volume by its claim${linuxSkipReason}`, async () => {
   const machine = new Machine();

@@ -13,7 +13,7 @@ const describeTarget = ({ service, page }: Target): string =>
 describe('the label', () => {
   it('has the effect that each row of the manual states', () => {
     const manual = readFileSync(
-      new URL('../../../../../../docs/reference/application-metrics.md', import.meta.url),
+      new URL('../../../../../docs/reference/application-metrics.md', import.meta.url),
       'utf8',
     );
     const rows = [...manual.matchAll(/^\| (`starling\.metrics: .*?) +\| (.*?) +\| (.*?) +\|$/gm)];

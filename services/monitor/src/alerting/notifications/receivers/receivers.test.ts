@@ -192,7 +192,13 @@ it('ntfy has a high priority only while something is critical', () => {
 it('Alertmanager gets the labels of a finding, gets no empty label, and ends a test by itself', () => {
   const alertOf = (one: MessageItem) =>
     (JSON.parse(alertmanager.request({ items: [one] }, context).body) as object[])[0];
-  const labels = { alertname: 'StarlingFileSystemFull', cluster: 'lab', severity: 'critical' };
+  const labels = {
+    alertname: 'StarlingFileSystemFull',
+    cluster: 'lab',
+    severity: 'critical',
+    incident: expect.stringMatching(/^[0-9a-f]{8}$/),
+    role: 'cause',
+  };
   expect(alertOf(item('full', { zone: 'b' }))).toHaveProperty('labels', {
     ...{ ...labels, cause: 'filesystem-full', problem: 'filesystem-full:/data', node, name: 'node-4' },
     ...{ id: node, subject: 'node', zone: 'b' },
