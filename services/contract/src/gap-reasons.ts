@@ -213,6 +213,7 @@ const table = {
     text: 'too many hosts behind routers depend on one node',
     remedy: 'Invite another machine with a public address, and add it with `starling seeds` (docs/operate/routers.md).',
   },
+  // Only nodes of 0.9.0 publish this gap.
   'open-web-ui': {
     class: 'obstacle',
     text: 'every pod can use the web UI without a token',

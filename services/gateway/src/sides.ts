@@ -5,7 +5,7 @@ export interface SideView {
   /** The name of the target. */
   readonly name: string;
   readonly nodes: readonly Pick<NodeStatus, 'id' | 'state'>[];
-  /** The worst findings come first. A node that is too old to compute findings omits them. */
+  /** The worst findings come first. A node with telemetry only omits them. */
   readonly findings?: readonly Finding[] | undefined;
 }
 

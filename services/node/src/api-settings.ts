@@ -15,7 +15,7 @@ export const apiSettingDefinitions = {
     'API_REMOTE',
     'false',
     readBoolean,
-    'Serves the API on all addresses, so that a gateway on another host can ask this node. It has no effect if STARLING_API_LISTEN or STARLING_API_PLAINTEXT is set.',
+    'Serves the API on all addresses, so that a gateway on another host can ask this node. It has no effect if STARLING_API_LISTEN or STARLING_API_PLAINTEXT is set. `starling init` sets it for a new network.',
   ),
   apiActionsForMembers: setting(
     'API_ACTIONS_FOR_MEMBERS',

@@ -76,7 +76,7 @@ export const status = defineCommand({
     const team = await findTeam(api, { namespace, selector });
     const answer = await api.ask('listNodes');
     if (from === undefined && !isHostFolder(api.url)) await explainFallback(api.url, answer.asOf.time);
-    // A node that is too old to compute findings must not look healthy.
+    // A node with telemetry only computes no findings, and must not look healthy.
     const own = answer.findings ?? findingsOf(answer);
     const disagreement = await fetchDisagreement(api.url, answer);
     const findings = sortFindings(withOtherSides(own, answer, disagreement));
