@@ -1,8 +1,9 @@
-/** A real node with telemetry only, from the bundle. test/fleet/without-monitor.test.ts has its behaviour among full nodes. */
+/** What a real node with telemetry only loads. test/fleet/without-monitor.test.ts has its behaviour among full nodes. */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { type NodeProcess, ProcessNetwork, requestApi } from './node-process.js';
+import { loadedModulesIn, moduleLoggingFlags } from '../../support/loaded-modules.js';
+import { type NodeProcess, nodeProgram, ProcessNetwork, requestApi } from './node-process.js';
 
 /** Prints the path of each chunk that the bundle's loader reads. */
 const chunkLogger = `
@@ -34,7 +35,7 @@ function loadedCodeOf(node: NodeProcess): string {
     .join('');
 }
 
-it('a node with telemetry only joins a full node, serves its values, and loads no feature of the monitor', async () => {
+it('a bundled node with telemetry only joins a full node, serves its values, and loads no feature of the monitor', async () => {
   const network = await ProcessNetwork.open();
   onTestFinished(() => network.close());
   const logger = join(network.folder, 'chunk-logger.cjs');
@@ -62,8 +63,37 @@ it('a node with telemetry only joins a full node, serves its values, and loads n
   const classesIn = (code: string): string[] =>
     monitorClasses.filter((name) => new RegExp(`\\b${name} = class\\b|\\bclass ${name}\\b`).test(code));
   expect(classesIn(loadedCodeOf(full))).toEqual(monitorClasses);
+  expect(loadedCodeOf(full).includes('KubernetesObjectApi')).toBe(false);
   expect(classesIn(loadedCodeOf(sensor))).toEqual([]);
   expect(loadedChunksOf(sensor).map((path) => basename(path))).not.toContain('bundle-monitor.js');
   // An import of a smaller part of the monitor shows only in the size.
   expect(codeAtStart.length).toBeLessThan(0.46 * loadedCodeOf(full).length);
+});
+
+it('a node with telemetry only loads no file of the monitor until a request needs one', async () => {
+  const network = await ProcessNetwork.open();
+  onTestFinished(() => network.close());
+  const full = await network.start('full');
+  const settings = { NODE_OPTIONS: moduleLoggingFlags.join(' '), STARLING_TELEMETRY_ONLY: 'true' };
+  const program = await network.prepare('sensor', [full.address], settings);
+  const sensor = network.run({ ...program, script: join(dirname(nodeProgram), 'main.js') });
+  const loadedFrom = (folder: RegExp): string[] => loadedModulesIn(sensor.output).filter((file) => folder.test(file));
+  const monitorFolders = /^services\/(monitor|node\/dist\/monitor)\//;
+  await sensor.self();
+
+  const scrape = async (path: string): Promise<string> =>
+    (await fetch(`http://127.0.0.1:${program.metricsPort}${path}`)).text();
+  await expect.poll(() => scrape('/metrics/network')).toMatch(/^starling_node_up\{node="full".* 1$/m);
+  expect(await scrape('/metrics')).toContain('starling_records_unreadable_total{kind="workloads"} 0');
+  expect((await sensor.nodes()).map(({ name }) => name).sort()).toEqual(['full', 'sensor']);
+  expect(await sensor.get('/v1/history')).toHaveProperty('series');
+  expect(await sensor.get('/v1/incidents')).toBeNull();
+  await expect.poll(() => loadedModulesIn(sensor.output)).toContain('services/node/dist/api/api-server.js');
+  expect(loadedFrom(monitorFolders)).toEqual([]);
+
+  await expect.poll(() => sensor.get('/v1/nodes/full/records/rules')).toMatchObject({ state: 'readable' });
+  expect(await sensor.get('/v1/nodes?at=1s')).toHaveProperty('findings');
+  expect(await sensor.get('/v1/events')).toHaveProperty('events');
+  await expect.poll(() => loadedFrom(monitorFolders)).toContain('services/monitor/dist/record-kinds.js');
+  expect(loadedFrom(/node-features|@kubernetes/)).toEqual([]);
 });
