@@ -83,3 +83,13 @@ it("a prober that has never seen a site work does not take the router's 404 for 
   entrances.onList('b2', { scope: 'k', isNotifying: true, omitted: 0, entrances: [outage] } as unknown as EntranceList);
   expect((await entrances.probe('shop.example')).outcome).toBe('wrong-status');
 });
+
+it('a site that is known before the first record of the node gets its check', () => {
+  const sites = sitesOf({ services: [service('ingress/traefik', '10.0.0.9', [80])] });
+  let statuses: NodeStatus[] = [];
+  const entrances = startEntrances({ network: { ...network, statuses: () => statuses } }, { sites: () => sites }, {});
+  entrances.update();
+  statuses = network.statuses();
+  entrances.update();
+  expect(entrances.checks.map(({ name }) => name)).toEqual(['shop.example']);
+});

@@ -166,6 +166,8 @@ export class OwnEntrances {
   /** Reads the declarations again. Call this method with each measurement. */
   update(): void {
     const { source, policy, network, self } = this.#options;
+    // The first measurement precedes this node's first record. Until that record, the node would get no share of the sites.
+    if (this.#inputs.length === 0 && !network.statuses().some(({ id }) => id === self.id)) return;
     const sites = source.sites();
     // The node learns a moment after a new policy which checks have an address of its machine.
     const inputs = [sites, policy()?.checks, network.record(hostedChecksKind, self.id)];
