@@ -19,8 +19,19 @@ const withoutSchemaDescriptions: Plugin = {
       : null,
 };
 
+/** Only a node decides how a finding ends. These hooks of the kinds would bring the codecs of records into the download. */
+const withoutEndsOfFindings: Plugin = {
+  name: 'without-ends-of-findings',
+  apply: 'build',
+  enforce: 'pre',
+  transform: (code, id) =>
+    /services\/monitor\/.*\/kinds\.[jt]s$/.test(id)
+      ? { code: code.replaceAll(/\b(?:endOf|awaitedNodesOf): \w+,/g, ''), map: null }
+      : null,
+};
+
 export default defineConfig({
-  plugins: [vue(), withoutSchemaDescriptions],
+  plugins: [vue(), withoutSchemaDescriptions, withoutEndsOfFindings],
   // Relative, because a proxy may serve the page under a path prefix that the gateway does not know.
   base: './',
   // Not by the export condition `source`: other packages have it too, for files that cannot be compiled here.
