@@ -37,8 +37,9 @@ it.runIf(isInstalled('ntfy'))(
       (await node.get<NodesResponse>('/v1/nodes'))?.findings?.map(({ sentence }) => sentence).join();
     await expect.poll(readFindings).toContain(rule);
 
-    const client = { ...(await network.leaf('operator')), ca: network.authority.root };
-    const { body } = await requestApi(node.program.apiPort, '/v1/notifications/test', client, { method: 'POST' });
+    const { body } = await requestApi(node.program.apiPort, '/v1/notifications/test', network.client, {
+      method: 'POST',
+    });
     const rejection = expect.stringMatching(`^${rule}.*status 40[04]`);
     expect(JSON.parse(body)).toMatchObject({
       sinks: [

@@ -1,12 +1,6 @@
 /** What the page says about made-up networks in known situations, and whether everybody can read and use the page. */
 import http from 'node:http';
-import {
-  type ChangesMessage,
-  type GatewayMessage,
-  type IncidentResponse,
-  paths,
-  type SnapshotMessage,
-} from '@starling/contract';
+import { type ChangesMessage, type GatewayMessage, paths, type SnapshotMessage } from '@starling/contract';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
@@ -282,28 +276,19 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
       await expectReadable(page);
     });
 
-    it('builds the report itself for a node without reports, and shows log lines as text', async () => {
-      const report = { about: 'unit//x', machine: 'db-1', signs: [], lines: [], hasLog: true };
-      const examined = [
-        { ...report, service: 'redis', role: 'other' },
-        { ...report, service: 'postgresql', role: 'cause', signs: ['does not run'], lines: ['FATAL: <b>no space</b>'] },
-      ];
+    it('shows the log lines of a report as text', async () => {
+      const evidence = [{ text: 'postgresql on db-1 does not run', lines: ['FATAL: <b>no space</b>'] }];
       const before = async (fresh: Page): Promise<void> => {
-        await fresh.route('**/v1/incidents/*/report', (route) => route.fulfill({ status: 404, json: {} }));
-        await fresh.route('**/v1/incidents/*', async (route) => {
-          const json = (await (await route.fetch()).json()) as IncidentResponse;
-          Object.assign(json.whole?.cause.finding ?? {}, { examined });
-          await route.fulfill({ json });
+        await fresh.route('**/v1/incidents/*/report', async (route) => {
+          const json = await (await route.fetch()).json();
+          await route.fulfill({ json: { ...json, report: { ...json.report, evidence } } });
         });
       };
       const { page, complaints } = await openPage(browser, standIn().url, { before });
       await page.getByRole('link', { name: 'Report' }).click();
-      const evidence =
-        /postgresql on db-1 does not run\s*FATAL: <b>no space<\/b>.*Read: the state.* of .*redis on db-1/s;
-      await waitForText(page, '[data-testid=evidence]', evidence);
-      expect(await page.getByRole('button', { name: 'Add a note' }).count()).toBe(0);
+      await waitForText(page, '[data-testid=evidence]', /postgresql on db-1 does not run\s*FATAL: <b>no space<\/b>/);
       await page.context().close();
-      expect(complaints.filter((complaint) => !/404.*\/report/.test(complaint))).toEqual([]);
+      expect(complaints).toEqual([]);
     });
 
     it('finds a unit and its incident by the search, and shows who needs the unit', async () => {
