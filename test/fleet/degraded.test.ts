@@ -110,3 +110,29 @@ it('a long round trip to a server is one incident with the check that it slows',
   await fleet.run('8m');
   expect(fleet.takeTexts().at(-1), fleet.describe()).toMatch(/^Warning: the round trip to host-5[^]*ffected: shop/);
 });
+
+it('the availability of a check outlasts the replacement of every node', async () => {
+  const fleet = await startShop('6m');
+  const service = fleet.machine('host-3').service('shop');
+  service.failureShare = 1;
+  await fleet.run('5m');
+  service.failureShare = 0;
+  await fleet.run('3m');
+  const readTotals = async () => {
+    const { availability, observedSeconds } = (await fleet.api('listChecks')).checks[0]!.history!.month;
+    return { observedSeconds, downSeconds: (1 - availability!) * observedSeconds };
+  };
+  const before = await readTotals();
+  expect(before.downSeconds).toBeGreaterThan(240);
+
+  for (const { node } of fleet.machines) {
+    node.leave();
+    await fleet.until(() => node.process === null);
+    node.wipe();
+    node.start();
+    await fleet.run('2m');
+  }
+  const after = await readTotals();
+  expect(after.downSeconds).toBeCloseTo(before.downSeconds, -1);
+  expect(after.observedSeconds).toBeGreaterThan(before.observedSeconds + 300);
+});

@@ -164,7 +164,7 @@ describe('passing states', () => {
   });
 });
 
-it('the availability of a check outlasts an edit of the check and the replacement of every node', async () => {
+it('the availability of a check outlasts an edit of the check', async () => {
   const simulation = await startWarm();
   const run = async (minutes: number): Promise<void> => {
     for (let minute = 0; minute < minutes; minute++)
@@ -176,16 +176,11 @@ it('the availability of a check outlasts an edit of the check and the replacemen
   simulation.answer = () => ({ durationMs: 40 });
   await simulation.apply({ shop: { url, contains: 'ok' } });
   await run(120);
-  for (const host of simulation.hosts) {
-    await simulation.kill(host);
-    simulation.boot(host);
-    await run(65);
-  }
   for (const { checks } of simulation.hosts)
     for (const { availability, durationSeconds, observedSeconds } of Object.values(
       reportHistory(checks!.totalsOf('shop')),
     )) {
-      expect(observedSeconds / 60).toBeGreaterThan(400);
+      expect(observedSeconds / 60).toBeGreaterThan(245);
       expect(((1 - availability!) * observedSeconds) / 60).toBeCloseTo(30, -0.5);
       expect(durationSeconds).toBeCloseTo(0.04, 2);
     }
