@@ -21,7 +21,7 @@ export function replaceToken(host: HostFolder): boolean {
   return true;
 }
 
-/** Creates the token that a stored folder may lack. Whoever may read the gateway's settings may read the token. */
+/** Creates the token that a stored folder may lack. The token gets the same readers as the gateway's settings. */
 export function addMissingToken(host: HostFolder): void {
   if (host.settings('gateway')['STARLING_GATEWAY_TOKEN_FILE'] !== undefined) return;
   const { mode, uid, gid } = statSync(host.settingsFile('gateway'));

@@ -205,7 +205,12 @@ it('Alertmanager gets the labels of a finding, gets no empty label, and ends a t
   });
   const finding = findingOf('', 'loss:a', { subject: { type: 'zone', nodes: [], name: 'zone a' } });
   expect(alertOf({ finding, status: 'begun' })).toHaveProperty('labels', {
-    ...{ ...labels, alertname: 'StarlingLoss', cause: 'loss', problem: 'loss:a', name: 'zone a', subject: 'zone' },
+    ...labels,
+    alertname: 'StarlingLoss',
+    cause: 'loss',
+    problem: 'loss:a',
+    name: 'zone a',
+    subject: 'zone',
   });
   expect(alertOf(item('test', { note: 'test' }))).toHaveProperty('endsAt', '2026-12-18T15:01:00.000Z');
 });
