@@ -1,7 +1,7 @@
 /** The settings that every member has, whether it is a node or a program that embeds the network. */
 import { isIP } from 'node:net';
 import { hostname } from 'node:os';
-import { type Address, modeLabel, type Result, truncateText } from '@starling/gossip';
+import { type Address, modeLabel, replicaLabel, type Result, truncateText } from '@starling/gossip';
 import {
   canonicalIp,
   describeJoinedLabels,
@@ -120,13 +120,18 @@ export interface NetworkSettings extends Pick<
   readonly labels: Readonly<Record<string, string>>;
 }
 
+/** The labels that only Starling sets. */
+export const reservedLabels: readonly string[] = [modeLabel, replicaLabel];
+
 /** Adds to `errors` and `warnings`. Returns null if there is any error, including the errors from reading the values. */
 export function readNetworkSettings(values: Values, errors: string[], warnings: string[]): NetworkSettings | null {
   const joinedLabels = describeJoinedLabels(values.labels ?? {});
   if (joinedLabels !== null) warnings.push(`STARLING_LABELS: ${joinedLabels}`);
-  const { [modeLabel]: givenMode, ...labels } = values.labels ?? {};
-  if (givenMode !== undefined)
-    warnings.push(`STARLING_LABELS: ${modeLabel} is ignored, because Starling sets that label`);
+  const givenLabels = Object.entries(values.labels ?? {});
+  const labels = Object.fromEntries(givenLabels.filter(([key]) => !reservedLabels.includes(key)));
+  for (const [key] of givenLabels)
+    if (reservedLabels.includes(key))
+      warnings.push(`STARLING_LABELS: ${key} is ignored, because Starling sets that label`);
   const advertise = readAdvertise(withoutUndialable(values, warnings), errors);
   if (errors.length > 0) return null;
   const valid = values as ValidValues;

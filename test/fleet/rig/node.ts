@@ -208,9 +208,10 @@ export class NodeService extends Service {
   async #startProgram(base: MonitorBase): Promise<RunningProgram> {
     const { platform, version, onFatalError } = base;
     const certificates = await platform.openCertificates(base, () => undefined);
+    const isReplica = this.settings['STARLING_EPHEMERAL'] === 'true';
     this.program = await startProgram(
       { ...base, certificates, securedParts: (revoked) => platform.securedParts(base, certificates, revoked) },
-      { version, operatorKeys: [this.machine.fleet.operator.id], onError: onFatalError },
+      { version, operatorKeys: [this.machine.fleet.operator.id], isReplica, onError: onFatalError },
     );
     return this.program;
   }

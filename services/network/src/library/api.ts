@@ -6,6 +6,11 @@ export interface NetworkOptions {
   /** The address for gossip, UDP and TCP, such as `0.0.0.0:9740`. By default, `STARLING_LISTEN` in the folder's `node.env`. */
   readonly listen?: string | undefined;
   /**
+   * Makes this program a replica: one of several equal processes, such as the pods of a Deployment. A replica leaves every
+   * list of members when it stops or dies, and nobody is notified. By default, a program is expected back.
+   */
+  readonly ephemeral?: boolean | undefined;
+  /**
    * Gets what goes wrong while the network runs, such as an error of a listener, or the reason why no other member can be
    * reached. The library writes no output, so these errors are lost without this option.
    */

@@ -10,6 +10,7 @@ import type { NetworkOptions } from './api.js';
 export interface FolderSettings extends NetworkSettings {
   readonly certificateDir: string;
   readonly operatorKeys: readonly string[];
+  readonly isReplica: boolean;
   /** Describes the values that were ignored. */
   readonly warnings: readonly string[];
 }
@@ -19,7 +20,13 @@ const definitions = { ...networkSettingDefinitions, ...operatorKeySettings };
 const otherVariables = /^STARLING_/;
 
 /** @throws StartError */
-export function readHostFolder({ dir, listen, onError: _, ...unknown }: NetworkOptions): FolderSettings {
+export function readHostFolder({
+  dir,
+  listen,
+  ephemeral = false,
+  onError: _,
+  ...unknown
+}: NetworkOptions): FolderSettings {
   if (typeof dir !== 'string' || dir === '')
     throw new StartError('startNetwork needs the option dir: the folder that "starling join --dir" has written.');
   const [unknownOption] = Object.keys(unknown);
@@ -27,6 +34,7 @@ export function readHostFolder({ dir, listen, onError: _, ...unknown }: NetworkO
     throw new StartError(
       `"${unknownOption}" is no option of startNetwork. Settings such as the seeds are in node.env.`,
     );
+  if (typeof ephemeral !== 'boolean') throw new StartError('The option ephemeral must be true or false.');
   const address = listen === undefined ? null : readHostPort(String(listen));
   if (address?.ok === false) throw new StartError(`The option listen is invalid: ${address.reason}.`);
   const folder = resolve(dir);
@@ -49,6 +57,8 @@ export function readHostFolder({ dir, listen, onError: _, ...unknown }: NetworkO
   const warnings: string[] = [];
   const settings = readNetworkSettings(values, errors, warnings);
   if (settings === null) throw new StartError(`${file} has invalid settings: ${errors.join('; ')}.`);
+  if ('STARLING_EPHEMERAL' in given)
+    warnings.push(`${file}: STARLING_EPHEMERAL has no effect on a program. Pass the option ephemeral to startNetwork.`);
   const certificateDir = values.certificateDir ?? defaults.STARLING_CERTIFICATE_DIR;
-  return { ...settings, certificateDir, operatorKeys: values.operatorKeys ?? [], warnings };
+  return { ...settings, certificateDir, operatorKeys: values.operatorKeys ?? [], isReplica: ephemeral, warnings };
 }

@@ -38,6 +38,7 @@ export async function startNetwork(options: NetworkOptions): Promise<Network> {
     const program = await startProgram(resources, {
       version: readVersion(),
       operatorKeys: settings.operatorKeys,
+      isReplica: settings.isReplica,
       onError,
     });
     if (!fatal.signal.aborted) return toNetwork(program, resources, fatal.signal, onError);

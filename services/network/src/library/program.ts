@@ -1,6 +1,6 @@
 /** Runs the topics and the list of members for a program. The caller passes the key, the files, the clock and the sockets. */
 import { setImmediate } from 'node:timers/promises';
-import { modeLabel, topicsKind } from '@starling/gossip';
+import { modeLabel, replicaLabel, topicsKind } from '@starling/gossip';
 import { TaskGroup } from '@starling/runtime';
 import { LocalMember, type MemberResources } from '../local-member.js';
 import { MemberList } from '../members/member-list.js';
@@ -14,6 +14,7 @@ export interface ProgramOptions {
   /** The release of Starling. */
   readonly version: string;
   readonly operatorKeys: readonly string[];
+  readonly isReplica: boolean;
   /** Must not throw. */
   readonly onError: (error: Error) => void;
 }
@@ -26,13 +27,14 @@ export interface RunningProgram extends Network {
 /** @throws StartError */
 export async function startProgram(resources: MemberResources, options: ProgramOptions): Promise<RunningProgram> {
   const { settings, identity, clock } = resources;
-  const { version, operatorKeys, onError } = options;
+  const { version, operatorKeys, isReplica, onError } = options;
+  const ownLabels = { [modeLabel]: 'library', ...(isReplica && { [replicaLabel]: 'true' }) };
   const scheduler = new TaskGroup(resources.scheduler, (error) => onError(error as Error));
   const members = new MemberList((id) => member.engine.bundlesOf(id));
   const subscriptions = new Subscriptions({ members, scheduler, onError });
   const reportFaults = watchNetworkFaults(clock.now(), onError);
   const member: LocalMember = new LocalMember(resources, {
-    descriptor: { name: settings.name, version, labels: { ...settings.labels, [modeLabel]: 'library' } },
+    descriptor: { name: settings.name, version, labels: { ...settings.labels, ...ownLabels } },
     understoodKinds: [topicsKind, ...operatorListKinds],
     // A sample without values is the heartbeat of this member.
     sample: () => [{ type: 'sampled', values: [] }],
@@ -44,6 +46,7 @@ export async function startProgram(resources: MemberResources, options: ProgramO
       reportFaults(event, now);
     },
   });
+  if (isReplica) member.driver.retireWithFarewell();
   const ownTopics = new OwnTopics({
     clock,
     scheduler,
