@@ -210,6 +210,16 @@ export class Findings {
     return this.#computed;
   }
 
+  /** Resolves when `recent` shows all changes so far. Other work runs between the slices of a large computation. */
+  async refresh(): Promise<void> {
+    this.invalidate();
+    if (!this.isLarge) return;
+    // A paused computation has begun before the change. Any computation that ends from now on has seen the change.
+    this.#pausedComputation = null;
+    const outdated = this.#computed;
+    while (this.#computed === outdated && !this.computeSlice()) await new Promise((resolve) => setTimeout(resolve));
+  }
+
   /** Returns the problems that absent nodes had last. Nobody knows whether they last, so their alerts must not resolve. */
   lastKnown(): readonly Finding[] {
     this.recent();
