@@ -210,14 +210,17 @@ export class Findings {
     return this.#computed;
   }
 
-  /** Resolves when `recent` shows all changes so far. Other work runs between the slices of a large computation. */
-  async refresh(): Promise<void> {
+  /**
+   * Resolves when `recent` shows all changes so far.
+   * @param pause lets other work run between the slices of a large computation
+   */
+  async refresh(pause: () => Promise<void>): Promise<void> {
     this.invalidate();
     if (!this.isLarge) return;
     // A paused computation has begun before the change. Any computation that ends from now on has seen the change.
     this.#pausedComputation = null;
     const outdated = this.#computed;
-    while (this.#computed === outdated && !this.computeSlice()) await new Promise((resolve) => setTimeout(resolve));
+    while (this.#computed === outdated && !this.computeSlice()) await pause();
   }
 
   /** Returns the problems that absent nodes had last. Nobody knows whether they last, so their alerts must not resolve. */
