@@ -73,7 +73,7 @@ function describeByReason(spans: readonly IncompleteSpan[]): string[] {
   );
 }
 
-/** Returns the sentences that belong below a chart: what it lacks, and whether it adds up values of unknown meaning. */
+/** Returns the sentences that belong below a chart: what it lacks, and whether it averages values that may add up. */
 export function describeFlaws({ machines, incomplete, metric, lines, rest }: SeriesResponse): string[] {
   const ofAnswered = incomplete.filter(({ reason }) => ['not-measured', 'limit', 'removed'].includes(reason));
   const sentences = [...groupBy(ofAnswered, ({ reason }) => reason).values()].map((spans) => {
@@ -81,9 +81,9 @@ export function describeFlaws({ machines, incomplete, metric, lines, rest }: Ser
     const to = formatTimestamp(Math.max(...spans.map((span) => Date.parse(span.to))));
     return `Incomplete between ${from} and ${to}: ${describeByReason(spans).join()}.`;
   });
-  const isGuessed = metric.isMeaningUnknown === true && [...lines, rest].some((line) => (line?.series ?? 0) > 1);
-  const guess = `A line adds up several series, but the name ${metric.name} does not tell whether that is right. Choose the sum or the mean.`;
-  return [...describeMissingMachines(machines), ...sentences, ...(isGuessed ? [guess] : [])];
+  const isAveraged = metric.isMeaningUnknown === true && [...lines, rest].some((line) => (line?.series ?? 0) > 1);
+  const remark = 'A line shows the mean of several series. If their values add up, choose the sum.';
+  return [...describeMissingMachines(machines), ...sentences, ...(isAveraged ? [remark] : [])];
 }
 
 /** Returns one sentence for each reason why machines are missing from an answer. A complete answer has no sentence. */

@@ -35,7 +35,7 @@ export interface Replica {
   readonly rate: number;
 }
 
-/** What each replica truly contributes to each metric, and how these contributions combine. */
+/** What each replica truly contributes to each metric, and how the test lets a chart combine these contributions. */
 export const metrics = {
   orders_total: { combine: 'sum', of: ({ rate }: Replica) => rate },
   wait_seconds_sum: { combine: 'sum', of: ({ rate }: Replica) => rate / 2 },

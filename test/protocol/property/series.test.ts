@@ -100,7 +100,9 @@ it('each step of a chart is right or is marked, at each zoom and grouping', asyn
     for (const metric of Object.keys(metrics) as MetricName[])
       for (const points of ['30', '6', '1'])
         for (const by of ['service', 'machine']) {
-          const answer = await shop.chart({ ...range, metric, points, by }, silentMachine);
+          const asksForSum = metrics[metric].combine === 'sum' && !/_(?:total|sum|count)$/.test(metric);
+          const query = { ...range, metric, points, by, ...(asksForSum && { combine: 'sum' }) };
+          const answer = await shop.chart(query, silentMachine);
           expect(findWrongSteps(shop, script, metric, answer)).toEqual([]);
           // Neither a mark nor a missing value may stand in for a number that was measured.
           if (hasNoLoss)
@@ -113,13 +115,18 @@ it('each step of a chart is right or is marked, at each zoom and grouping', asyn
   await fc.assert(property, { numRuns: repetitions(32), endOnFailure: true });
 });
 
-it('a rule sees the true value, and the placement of replicas does not decide a rule about each replica', async () => {
+it('a rule sees the true value, and the placement of replicas does not decide whether it fires', async () => {
   const property = fc.asyncProperty(replicas, events, async (given, script) => {
     const rates = given.map(({ rate }) => rate);
     const highest = Math.max(...rates);
-    const ofEach = { where: { 'starling.replica': ['*'] }, overSeconds: 60, text: '' };
+    const ofEach = { overSeconds: 60, text: '' };
     const shop = await play(given, script, {
-      total: { metric: 'orders_total', above: 1.3 * sum(rates), overSeconds: 60, text: '' },
+      'no-named-replica': {
+        ...ofEach,
+        where: { 'starling.replica': ['*'] },
+        metric: 'orders_total',
+        above: 1.3 * highest,
+      },
       latency: { metric: 'query_latency_ms', above: 201, text: '' },
       'no-replica': { ...ofEach, metric: 'orders_total', above: 1.3 * highest },
       'longest-queue': { ...ofEach, metric: 'queue_length', above: 10 * highest - 1 },

@@ -29,21 +29,18 @@ const machines = {
 const combine = {
   type: 'string',
   enum: ['sum', 'mean'],
-  description: 'How several series become one line. By default, shares and times average, and other values add up',
+  description:
+    'How several series become one line. By default, rates and built-in amounts add up, and other values average',
 } as const;
 
 const metricFields = {
   name: { type: 'string', description: 'Such as `starling.service.memory.usage`' },
   title: { type: 'string', description: 'For people; the name, if the metric has no title' },
   unit: { type: 'string', description: 'UCUM unit. A counter is given by its rate, in its unit per second' },
-  combine: {
-    type: 'string',
-    enum: ['sum', 'mean', 'max'],
-    description: 'How several series become one line. `max` is for metrics that are maxima themselves',
-  },
+  combine,
   isMeaningUnknown: {
     type: 'boolean',
-    description: 'True if the name and the unit do not tell whether the series add up, and the request does not either',
+    description: 'True for a gauge of a user whose series are averaged only because the request has no `combine`',
   },
 } as const;
 const metric = object(metricFields, ['isMeaningUnknown']);

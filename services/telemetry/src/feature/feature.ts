@@ -9,7 +9,7 @@ import type { Log, Scheduler, SettingDefinition, ValidSettingValues } from '@sta
 import type { Certificates } from '@starling/runtime/certificates';
 import type { Recap } from '../history/format/recap.js';
 import type { Publish, RecordKind } from '../records/record-kind.js';
-import type { MeasurementGaps, RecordedValue, ReplicaValue, SeriesReading } from '../series/series.js';
+import type { MeasurementGaps, RecordedValue, SeriesReading } from '../series/series.js';
 import type { Machine } from '../machine/machine.js';
 import type { State, StateDeclaration } from './state.js';
 import type { NamedFacts } from '../records/conditions.js';
@@ -153,8 +153,8 @@ export interface Reading {
    * missing.
    */
   readonly isUnmeasurable?: boolean;
-  /** Returns the values that `value` combines, for a rule that evaluates each replica. */
-  readonly replicas?: (() => readonly ReplicaValue[]) | undefined;
+  /** The name of the container or pod that has this series. Empty while no replica of the service has the series. */
+  readonly replica?: string | undefined;
 }
 
 /**

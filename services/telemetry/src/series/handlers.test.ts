@@ -61,7 +61,10 @@ async function network(machines: Record<string, (minute: number) => readonly Ser
   });
   return {
     chart: async (query: Record<string, string>) =>
-      getSeries({ params: {}, query: { metric: 'memory', ...hour, ...query } }),
+      getSeries({
+        params: {},
+        query: { ...(!query['metric'] && { metric: 'memory', combine: 'sum' }), ...hour, ...query },
+      }),
     list: async (query: Record<string, string>) => listSeries({ params: {}, query }),
   };
 }
@@ -90,16 +93,17 @@ it('a machine that misses the second question is named, because its share of a l
 });
 
 it('a workload that moves to another machine does not count twice, and times average', async () => {
+  const memory = gauge('starling.service.memory.usage', { service: 'db' }, 600);
   const time = (value: number): SeriesReading => ({
     metric: { name: 'time', attributes: {}, unit: 's', type: 'gauge' },
     value,
     source: 'sites',
   });
   const { chart } = await network({
-    a: (minute) => [time(1), ...(minute <= 20 ? [usage('db', 600)] : [])],
-    b: (minute) => [time(3), ...(minute > 20 ? [usage('db', 600)] : [])],
+    a: (minute) => [time(1), ...(minute <= 20 ? [memory] : [])],
+    b: (minute) => [time(3), ...(minute > 20 ? [memory] : [])],
   });
-  expect((await chart({ by: 'service' })).lines[0]?.values[0]).toBeCloseTo(600, -1.5);
+  expect((await chart({ metric: memory.metric.name, by: 'service' })).lines[0]?.values[0]).toBeCloseTo(600, -1.5);
   expect((await chart({ metric: 'time', by: 'none' })).lines[0]?.values).toEqual([2]);
   expect((await chart({ metric: 'time', by: 'none', statistic: 'max' })).lines[0]?.values).toEqual([3]);
 });
@@ -131,7 +135,7 @@ it('an answer marks the time of a removed machine, of an unknown value, and of s
     a: (minute) => [gauge('queue_length', {}, minute > 30 && minute <= 40 ? undefined : 5)],
     successor: (minute) => [{ ...gauge('queue_length', {}, 7), isCut: minute <= 10 }],
   });
-  const answer = await chart({ metric: 'queue_length', by: 'none', points: '6' });
+  const answer = await chart({ metric: 'queue_length', by: 'none', points: '6', combine: 'sum' });
   expect(answer.lines[0]?.values).toEqual([12, 12, 12, 7, 12, 12]);
   expect(describeFlaws(answer)).toEqual([
     'Incomplete between 2027-01-01 00:00 UTC and 2027-01-01 00:20 UTC: old (removed from the network with its series).',
@@ -143,7 +147,7 @@ it('an answer marks the time of a removed machine, of an unknown value, and of s
   expect((await chart({ metric: 'queue_length', node: 'a' })).lines[0]?.values).toEqual([5]);
 });
 
-it('a gauge of unknown meaning has a line for each series, and a sum that nobody has chosen says so', async () => {
+it('a gauge of a user adds up only on request, and a mean that nobody has chosen says so', async () => {
   const disks = (minute: number) => [
     gauge('wear', { disk: 'a' }, 40),
     ...(minute > 30 ? [gauge('wear', { disk: 'b' }, 20)] : []),
@@ -156,7 +160,7 @@ it('a gauge of unknown meaning has a line for each series, and a sum that nobody
   expect(await describe({ by: 'machine,labels' })).toEqual(['a: disk=a 40', 'b: disk=a 30', 'a: disk=b 20']);
   expect(await describe({ combine: 'mean' })).toEqual(['a 30', 'b 30']);
   expect(await describe({ combine: 'sum' })).toEqual(['a 50', 'b 30']);
-  expect(await describe({})).toEqual(['a 50', 'b 30', expect.stringContaining('does not tell whether that is right')]);
+  expect(await describe({})).toEqual(['a 30', 'b 30', expect.stringContaining('shows the mean of several series')]);
 });
 
 it('the search finds a metric by a label, unless the machine hides the names that it has stored', async () => {

@@ -46,7 +46,7 @@ function addValues({ values, weights }: Totals, added: Float64Array, weight: num
 /** Adds lines up by their names. */
 export class LineTotals {
   readonly #totals = new Map<string, Totals>();
-  readonly #operation: SeriesMetricInfo['combine'];
+  readonly #operation: SeriesMetricInfo['combine'] | 'max';
 
   constructor(question: ValuesQuestion, unit: string) {
     const combination = combinationIn(question, unit);

@@ -1,5 +1,5 @@
 /** What follows from the name and the unit of a metric: its title, and how its series combine. */
-import { combinationOf, knownTitle, type SeriesMetricInfo } from '@starling/contract';
+import { combinationOf, isMeaningUnknown, knownTitle, type SeriesMetricInfo } from '@starling/contract';
 
 export type Combination = 'sum' | 'mean';
 
@@ -28,11 +28,13 @@ export function titleOfMetric(name: string): string {
   return titles.get(name) ?? knownTitle(name, {})?.replace(/ +/g, ' ') ?? name;
 }
 
-/** @param chosen the combination that the reader has asked for. Without it, a gauge of unknown meaning adds up, and says so. */
+/** @param chosen the combination that the reader has asked for. Without it, a gauge of a user is averaged, and says so. */
 export function describeMetric(name: string, unit: string, chosen: Combination | null = null): SeriesMetricInfo {
-  const combination = chosen ?? combinationOf(name, unit);
-  const described = { name, title: titleOfMetric(name), unit };
-  return combination === 'unknown'
-    ? { ...described, combine: 'sum', isMeaningUnknown: true }
-    : { ...described, combine: combination };
+  return {
+    name,
+    title: titleOfMetric(name),
+    unit,
+    combine: chosen ?? combinationOf(name, unit),
+    ...(chosen === null && isMeaningUnknown(name, unit) && { isMeaningUnknown: true }),
+  };
 }

@@ -122,7 +122,7 @@ export class OwnAnswers {
     };
     const earlier = new Map(replicated.map((found) => [found.id, found]));
     const unmeasured = new Uint8Array(question.range.steps);
-    const isZeroWhenAbsent = countsAbsenceAsZero(question, unit, series);
+    const isZeroWhenAbsent = (question.combine ?? combinationOf(question.metric, unit)) === 'sum';
     let filledSteps = 0;
     const visit = ({ id, entry }: StoredSeries, values: Float64Array, firstMeasuredStep: number): void => {
       // The replicated history is coarser, and would show a new series in steps in which the node has seen no such series.
@@ -158,20 +158,6 @@ export class OwnAnswers {
     const largest: readonly Line[] = largestFirst(totals.lines, question, unit).slice(0, limit);
     return (name) => largest.length < limit || largest.some((line) => line.name === name);
   }
-}
-
-/**
- * A sum is formed for each moment and then averaged, so an absent series adds nothing. A gauge of unknown meaning that has
- * a line to itself is no sum. The line of a service may still get parts from other machines.
- */
-function countsAbsenceAsZero(
-  { metric, combine, grouping }: ValuesQuestion,
-  unit: string,
-  series: readonly StoredSeries[],
-): boolean {
-  const combination = combine ?? combinationOf(metric, unit);
-  if (combination !== 'unknown') return combination === 'sum';
-  return grouping.type !== 'labels' && (series.length > 1 || series[0]?.entry.attributes['service'] !== undefined);
 }
 
 /** Widens a range of at least half a day to whole half hours, which have a thirtieth of the rows of minutes. */

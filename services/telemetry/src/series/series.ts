@@ -3,12 +3,6 @@ import type { MetricDefinition } from '@starling/gossip';
 
 export type SeriesMetric = Pick<MetricDefinition, 'name' | 'attributes' | 'unit' | 'type'>;
 
-/** The part that one container or pod has in a series. */
-export interface ReplicaValue {
-  readonly name: string;
-  readonly value: number | undefined;
-}
-
 export interface SeriesReading {
   /**
    * The attributes are the labels, such as `service`, `site` or `job`. Every member can read them. Name what lasts: a
@@ -22,8 +16,8 @@ export interface SeriesReading {
   readonly value: number | undefined;
   /** Sources share the room of the store evenly when it is full. Examples are `services`, `sites` and `app shop/api`. */
   readonly source: string;
-  /** Returns the values that `value` combines, for a rule that evaluates each replica. */
-  readonly replicas?: () => readonly ReplicaValue[];
+  /** The name of the container or pod that has this series at present (replica-numbers.ts). */
+  readonly replica?: string;
   /** True if the source has left out other series of this metric, as beyond a limit. */
   readonly isCut?: boolean;
   /** True if the counters of the source lack events at present, because a program has started or ended between two reads. */

@@ -7,6 +7,7 @@ import type { Reading } from '@starling/telemetry/feature/feature';
 import { Total } from '@starling/telemetry/measuring/increase';
 import { Latch } from './latch.js';
 import type { Condition, NamedFacts } from '@starling/telemetry/records/conditions';
+import { withoutReplicaNumber } from './replica-readings.js';
 import type { Measure, Rule } from './rules.js';
 import { attributeOf } from './selection.js';
 import { TimeWindow } from './time-window.js';
@@ -90,6 +91,12 @@ export class Judgement {
     this.isRuleChanged = true;
     this.#warning = new Latch(this.#condition !== null);
     this.#critical = new Latch(this.#condition?.severity === 'critical');
+  }
+
+  /** Dates a firing condition back to the start of an alert that another replica has fired. */
+  backdate(sinceMs: number): void {
+    if (this.#condition !== null && sinceMs < this.#condition.sinceMs)
+      this.#condition = { ...this.#condition, sinceMs };
   }
 
   /** Call this when a measurement has no value for the series. A condition that is firing keeps firing. */
@@ -177,9 +184,10 @@ export class Judgement {
       ...(this.#measure === 'increase' && kindOf(this.name).rule === undefined && { thresholdOf: 'increase' }),
       ...(facts?.['partOf'] !== undefined && { partOf: facts['partOf'] }),
     };
+    const { name, attributes } = withoutReplicaNumber(this.metric);
     this.#condition = {
       // Keep the id of a firing condition even if the attributes of its series have changed. A new id would end the condition.
-      id: this.#condition?.id ?? ([this.name, ...Object.values(this.metric.attributes)].join(':') || this.metric.name),
+      id: this.#condition?.id ?? ([this.name, ...Object.values(attributes)].join(':') || name),
       severity: isCritical ? 'critical' : 'warning',
       sinceMs: this.#condition?.sinceMs ?? Math.round(wallMs),
       metric: metricId(this.metric),
@@ -211,7 +219,7 @@ export class Judgement {
   #fillIn(value: number, reason: string | undefined): { readonly text: string; readonly values: NamedFacts | null } {
     const { attributes } = this.metric;
     const valueOf = (key: string): string | undefined => {
-      if (key === 'metric') return metricId(this.metric);
+      if (key === 'metric') return metricId(withoutReplicaNumber(this.metric));
       if (key === 'value') return this.#format(value);
       if (key === 'over') return formatSpan(this.#overSeconds).replace(/ 00 \w+$/, '');
       const attribute = attributeOf(attributes, key);

@@ -15,10 +15,10 @@ export function recordedReadings(series: readonly SeriesReading[], rules: Rules)
   const named = new Set(Object.values(rules).map(({ metric }) => metric));
   return series
     .filter(({ metric }) => named.has(metric.name))
-    .map(({ metric, value, replicas }) => ({
+    .map(({ metric, value, replica }) => ({
       metric: definitionOf(metric),
       value,
-      replicas,
+      replica,
       sources,
       ...(value === undefined && { reason }),
     }));

@@ -1,5 +1,5 @@
 /** Tracks one rule with all its series, including series that have vanished. */
-import { formatTimestamp } from '@starling/contract';
+import { formatTimestamp, groupBy } from '@starling/contract';
 import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
 import { isOfApplication } from '@starling/telemetry/measuring/application-source';
 import type { Reading } from '@starling/telemetry/feature/feature';
@@ -7,7 +7,7 @@ import { writtenLabelsOf } from './masked-labels.js';
 import { Judgement, type JudgementState } from './judgement.js';
 import type { Condition } from '@starling/telemetry/records/conditions';
 import { isRecorded } from './recorded-readings.js';
-import { evaluatesReplicas, readingsOfReplicas } from './replica-readings.js';
+import { oneForEachId, readingsForRule } from './replica-readings.js';
 import type { Rule } from './rules.js';
 import { findUnusedPatterns, selects } from './selection.js';
 
@@ -154,9 +154,9 @@ export class WatchedRule {
     const { fallback } = this.#rule;
     this.#renamed.clear();
     const readings = new Map<string, Reading>();
-    const ofReplicas = (name: string): Reading[] => readingsOf(name).flatMap(readingsOfReplicas);
-    this.#judge(this.#rule, evaluatesReplicas(this.#rule) ? ofReplicas : readingsOf, readings, context);
+    this.#judge(this.#rule, (name) => readingsForRule(this.#rule, readingsOf(name)), readings, context);
     if (fallback !== undefined && !this.#hasOwnSeries) this.#judge(fallback, readingsOf, readings, context);
+    this.#shareStarts();
     if (context.isComplete) this.#findGaps(readings, context);
   }
 
@@ -170,14 +170,17 @@ export class WatchedRule {
       conditions.push(sinceMs === null ? condition : withoutValueSince(condition, sinceMs));
     }
     const [first] = missing.sort((a, b) => a.sinceMs - b.sinceMs);
-    if (first === undefined) return conditions;
+    if (first === undefined) return oneForEachId(conditions);
     const subject = missing.length === 1 ? first.metric : `${missing.length} series, such as ${first.metric}`;
     // Keep the "no data" condition firing for as long as the series is missing. A timeout would send a false "Resolved"
     // message.
     const text = `The rule ${this.name} no longer gets a value for ${subject}. ${missingAdvice}`;
     const id = `no-data:${this.name}`;
     const facts = { value: subject, rule: this.name };
-    return [...conditions, { ...first, id, severity: 'warning', value: missing.length, threshold: 0, text, facts }];
+    return [
+      ...oneForEachId(conditions),
+      { ...first, id, severity: 'warning', value: missing.length, threshold: 0, text, facts },
+    ];
   }
 
   /** Returns the series to save across a restart. Series with a firing condition come first. */
@@ -206,7 +209,7 @@ export class WatchedRule {
       const id = metricId(metric);
       if (seen.has(id) || this.#awaitsOtherSource(id, reading, failedSources)) continue;
       seen.set(id, reading);
-      if (!this.#series.has(id)) this.#continueRenamed(rule, reading);
+      if (!this.#series.has(id) || this.#inheritsCondition(id, reading)) this.#continueRenamed(rule, reading);
       const known = this.#series.get(id)?.judgement;
       if (known === undefined && reading.isUnmeasurable === true) continue;
       const isSame = known !== undefined && isSameKind(known.metric, metric);
@@ -226,6 +229,23 @@ export class WatchedRule {
     }
   }
 
+  /** The replicas share one alert, whose start must not change when the first of them recovers. */
+  #shareStarts(): void {
+    const firing: Judgement[] = [];
+    for (const { judgement } of this.#series.values()) if (judgement.condition !== null) firing.push(judgement);
+    for (const alike of groupBy(firing, ({ condition }) => condition?.id).values()) {
+      const sinceMs = Math.min(...alike.map(({ condition }) => condition?.sinceMs ?? Infinity));
+      for (const judgement of alike) judgement.backdate(sinceMs);
+    }
+  }
+
+  /** Returns true if a replica with a firing condition has taken the number of a replica without a condition. */
+  #inheritsCondition(id: string, { replica, identity }: Reading): boolean {
+    const present = this.#series.get(id);
+    if (!replica || present?.identity === identity || present?.judgement.condition !== null) return false;
+    return this.series.some((other) => other.identity === identity && other.judgement.condition !== null);
+  }
+
   /** If a known series reappears under a new name, moves its state and its condition to the new name. */
   #continueRenamed(rule: Rule, { metric, identity }: Reading): void {
     const id = this.#formerIdOf(metric, identity);
@@ -239,13 +259,12 @@ export class WatchedRule {
   }
 
   #formerIdOf({ name, attributes }: MetricDefinition, identity: Reading['identity']): string | undefined {
+    const isSame = (other: WatchedSeries): boolean =>
+      other.identity === identity && other.judgement.metric.name === name;
+    const formerId = identity === undefined ? undefined : [...this.#series].find(([, other]) => isSame(other))?.[0];
     const written = writtenLabelsOf(attributes);
     // The stored conditions of release 0.7.0 have the written labels.
-    if (written !== undefined) return metricId({ name, attributes: { ...attributes, ...written } });
-    if (identity === undefined) return undefined;
-    return [...this.#series].find(
-      ([, other]) => other.identity === identity && other.judgement.metric.name === name,
-    )?.[0];
+    return formerId ?? (written && metricId({ name, attributes: { ...attributes, ...written } }));
   }
 
   /**

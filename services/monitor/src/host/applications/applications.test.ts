@@ -62,7 +62,7 @@ const gaps = () =>
 const lines = (count: number, line: (index: number) => string) =>
   Array.from({ length: count }, (_, i) => `${line(i)}\n`).join('');
 
-it('replicas combine into gauges, counters, and the sum and count of a histogram', async () => {
+it('each replica keeps its gauges, its counters, and the sum and count of its histogram', async () => {
   const page = (n: number, doneAt: number): string =>
     `queue_length{queue="bücher"} ${n}\nhit_ratio ${n / 10}\ndone_timestamp_seconds ${doneAt}\norders_total ${100 * n}\n# TYPE wait_seconds histogram\nwait_seconds_bucket{le="+Inf"} ${n}\nwait_seconds_sum ${n / 2}\nwait_seconds_count ${n}\n`;
   pages = { a: page(1, 0), b: page(2, 0) };
@@ -70,12 +70,18 @@ it('replicas combine into gauges, counters, and the sum and count of a histogram
   pages = { a: page(4, 0), b: page(6, 1.8e9) };
   await rounds([target('a'), target('b')]);
   expect(values()).toEqual({
-    'queue_length{queue="bücher",service="shop/web"}': 10,
-    'hit_ratio{service="shop/web"}': 0.5,
-    'done_timestamp_seconds{service="shop/web"}': 1.8e9,
-    'orders_total{service="shop/web"}': 700,
-    'wait_seconds_sum{service="shop/web"}': 3.5,
-    'wait_seconds_count{service="shop/web"}': 7,
+    'queue_length{queue="bücher",service="shop/web"}': 4,
+    'queue_length{queue="bücher",service="shop/web",starling.replica_number="2"}': 6,
+    'hit_ratio{service="shop/web"}': 0.4,
+    'hit_ratio{service="shop/web",starling.replica_number="2"}': 0.6,
+    'done_timestamp_seconds{service="shop/web"}': 0,
+    'done_timestamp_seconds{service="shop/web",starling.replica_number="2"}': 1.8e9,
+    'orders_total{service="shop/web"}': 300,
+    'orders_total{service="shop/web",starling.replica_number="2"}': 400,
+    'wait_seconds_sum{service="shop/web"}': 1.5,
+    'wait_seconds_sum{service="shop/web",starling.replica_number="2"}': 2,
+    'wait_seconds_count{service="shop/web"}': 3,
+    'wait_seconds_count{service="shop/web",starling.replica_number="2"}': 4,
   });
   expect(new Set(applications.series().map(({ source }) => source))).toEqual(new Set(['app shop/web']));
   expect(gaps()).toEqual([]);
@@ -121,33 +127,29 @@ it('a first upload counts with its bytes, and a counter that appears with a larg
   expect(await readAfter(`${upload}errors_total 1500\n`)).toBe(true);
 });
 
-it('a stored rule on the capacity of a pool still sees the sum of the replicas', async () => {
-  pages = { a: 'pool_connections_max 10\n', b: 'pool_connections_max 10\n' };
-  await rounds([target('a'), target('b')]);
-  expect(applications.readings()).toMatchObject([{ value: 20 }]);
-});
-
-it('a replica whose page returns after ten minutes causes no spike', async () => {
+it('a counter is unknown while its replica fails, so that its backlog is no spike', async () => {
   const targets = [target('a'), target('b')];
   pages = { a: 'orders_total 0\n', b: 'orders_total 0\n' };
   await rounds(targets);
   delete pages['b'];
   await rounds(targets, 39);
+  expect(Object.values(values())).toStrictEqual([0, undefined]);
   pages['b'] = 'orders_total 400\n';
   await rounds(targets);
-  expect(Object.values(values())).toEqual([10]);
+  expect(Object.values(values())).toEqual([0, 400]);
 });
 
-it('a starting replica does not double a gauge, and a failing replica does not halve it', async () => {
+it('a starting replica has no gauge yet, and a failing replica does not hide the values of the others', async () => {
   pages = { a: 'queue_length 50\n', b: 'queue_length 50\n' };
   await rounds([target('a'), { ...target('b'), isReady: false }]);
   expect(Object.values(values())).toEqual([50]);
-  pages = { a: 'queue_length 50\n' };
   await rounds([target('a'), target('b')]);
-  expect([values(), gaps()]).toStrictEqual([{ 'queue_length{service="shop/web"}': undefined }, []]);
-  await rounds([target('a'), target('b')], 8);
-  expect([Object.values(values()), gaps()]).toEqual([[50], ['shop/web: HTTP status 404']]);
-  expect(applications.series()).toMatchObject([{ isCut: true }]);
+  pages = { a: 'queue_length 70\n' };
+  await rounds([target('a'), target('b')]);
+  expect([Object.values(values()), gaps()]).toStrictEqual([[70, undefined], []]);
+  await rounds([target('a'), target('b'), target('c')], 9);
+  expect([Object.values(values()), gaps()]).toStrictEqual([[70, undefined], ['shop/web: HTTP status 404']]);
+  expect(applications.series()).toMatchObject([{ isCut: true }, { isCut: true }]);
 });
 
 it('only the selected metrics are kept, and a name that the page lacks is listed', async () => {
@@ -265,19 +267,52 @@ it('a counter for which several workers answer in turn is unknown, and a gap', a
   ]);
 });
 
-it('the table of metrics decides how replicas combine, and a gauge of unknown meaning is stored for each replica', async () => {
-  const page = (n: number): string =>
-    `latency_milliseconds ${200 * n}\nrequests_seconds_max ${n}\nlast_success_timestamp ${1.8e9 + n}\nwear ${n}\n`;
-  pages = { a: page(1), b: page(2) };
-  await rounds([target('a'), target('b')]);
-  expect(values()).toEqual({
-    'latency_milliseconds{service="shop/web"}': 300,
-    'requests_seconds_max{service="shop/web"}': 2,
-    'last_success_timestamp{service="shop/web"}': 1.8e9 + 2,
-    'wear{service="shop/web"}': 1,
-    'wear{service="shop/web",starling.replica_number="2"}': 2,
-  });
-  expect(applications.readings().at(-1)).toMatchObject({ metric: { name: 'wear' }, value: 3 });
+it('rollouts reuse the numbers of the replicas', async () => {
+  const ids = new Set<string>();
+  let running = ['a', 'b', 'c'];
+  for (let pod = 0; pod < 12; pod++)
+    for (running of [
+      [...running, `new-${pod}`],
+      [...running.slice(1), `new-${pod}`],
+    ]) {
+      pages = Object.fromEntries(running.map((name) => [name, 'queue_length 60\n']));
+      await rounds(running.map((name) => target(name)));
+      for (const id of Object.keys(values())) ids.add(id);
+    }
+  expect([ids.size, Object.values(values())]).toEqual([4, [60, 60, 60]]);
+});
+
+it('the replicas of an application store only its share of series, and the rules see all of them', async () => {
+  const names = Array.from({ length: 11 }, (_, i) => `r${i}`);
+  pages = Object.fromEntries(names.map((name) => [name, lines(500, (i) => `visits{page="${i}"} 1`)]));
+  await rounds(names.map((name) => target(name)));
+  expect([applications.series().length, applications.readings().length]).toEqual([5_000, 5_500]);
+  expect(gaps()).toEqual(['shop/web: only 5000 of its series are kept, which cuts visits']);
+});
+
+it('the replicas of a machine share one alert, which follows its replica to another number', async () => {
+  const rule = { metric: 'queue_length', above: 100, overSeconds: 60, expectsValues: true, text: '{metric}' };
+  const named = { ...rule, where: { 'starling.replica': ['*'] } };
+  const monitor = new ConditionMonitor({ long: rule, named });
+  const changesWith = async (lengths: Readonly<Record<string, number>>): Promise<string[]> => {
+    pages = Object.fromEntries(Object.entries(lengths).map(([name, length]) => [name, `queue_length ${length}\n`]));
+    const changes: string[] = [];
+    for (let round = 0; round < 8; round++) {
+      await rounds(Object.keys(lengths).map((name) => target(name)));
+      const { begun = [], ended = [] } = monitor.update(applications.readings(), true, time.now()) ?? {};
+      changes.push(...begun.map(({ id }) => `+${id}`), ...ended.map(({ id }) => `-${id}`));
+    }
+    return changes.sort();
+  };
+  const alert = () => monitor.save().current.find(({ id }) => id === 'long:shop/web');
+  expect(await changesWith({ a: 60, b: 60, c: 60 })).toEqual([]);
+  expect(await changesWith({ a: 60, b: 200, c: 60 })).toEqual(['+long:shop/web', '+named:shop/web:b']);
+  const { sinceMs } = alert() ?? {};
+  expect(await changesWith({ a: 60, b: 200, c: 200 })).toEqual(['+named:shop/web:c']);
+  expect(await changesWith({ a: 60, b: 60, c: 200 })).toEqual(['-named:shop/web:b']);
+  expect(alert()).toMatchObject({ sinceMs, text: 'queue_length{service="shop/web"}' });
+  expect(await changesWith({ b: 60, c: 200 })).toEqual([]);
+  expect(await changesWith({ b: 60, c: 60 })).toEqual(['-long:shop/web', '-named:shop/web:c']);
 });
 
 it('labels that are masked keep their series apart', async () => {

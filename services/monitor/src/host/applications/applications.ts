@@ -2,10 +2,16 @@
 import { groupBy, inTurns } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import { applicationSource } from '@starling/telemetry/measuring/application-source';
-import type { ReplicaValue, SeriesReading } from '@starling/telemetry/series/series';
+import type { SeriesReading } from '@starling/telemetry/series/series';
 import type { Probes } from '../../platform/probes/probes.js';
 import type { RankedReading } from '@starling/telemetry/measuring/reading';
-import { type CombinedSeries, combineSamples, heldMs, type ReplicaSample } from './combined-series.js';
+import {
+  type CombinedSeries,
+  combineSamples,
+  heldMs,
+  type ReplicaSample,
+  type ReplicaSeries,
+} from './combined-series.js';
 import { Replica, type Scrape } from './replica.js';
 import { scrapeIntervalMs } from './rising-total.js';
 import { SeriesNames } from './series-names.js';
@@ -38,7 +44,7 @@ export class Applications {
   /** Runs one round. Each application gets its values as soon as its own replicas have answered. */
   async scrape(targets: readonly Target[]): Promise<void> {
     const nowMs = this.#tools.clock.now().monotonicMs;
-    const { replicas, seriesOfOne, seriesOfAll } = applicationLimits;
+    const { replicas, seriesOfAll } = applicationLimits;
     const tooMany: Obstacle = { reason: 'limit', text: `a node reads ${replicas} containers or pods` };
     const admitted = inTurns(targets, ({ service }) => service).map((target, index) =>
       index < replicas ? target : { ...target, page: tooMany },
@@ -51,25 +57,22 @@ export class Applications {
     }
     for (const [service, { seenAtMs }] of this.#byService)
       if (nowMs - seenAtMs > heldMs) this.#byService.delete(service);
-    const room = Math.min(seriesOfOne, Math.floor(seriesOfAll / Math.max(1, byService.size)));
+    const share = Math.floor(seriesOfAll / Math.max(1, byService.size));
     await Promise.all(
-      [...this.#byService].map(([service, one]) => one.scrape(byService.get(service) ?? [], room, this.#tools)),
+      [...this.#byService].map(([service, one]) => one.scrape(byService.get(service) ?? [], share, this.#tools)),
     );
   }
 
   /** Returns the series for the recorder. */
   series(): SeriesReading[] {
     const nowMs = this.#tools.clock.now().monotonicMs;
-    return [...this.#byService.values()].flatMap(({ series, source, state, cutMetrics, interruptedUntilMs }) =>
-      series.flatMap((one) => {
+    return [...this.#byService.values()].flatMap(({ stored, source, state, cutMetrics, interruptedUntilMs }) =>
+      stored.flatMap((one) => {
+        const { metric } = one;
         // An application that has left has no gauges, and its counters are at rest.
-        if (state === 'left' && one.metric.type === 'gauge') return [];
-        const isCut = cutMetrics.has(one.metric.name);
-        const isInterrupted = nowMs < interruptedUntilMs;
-        const isKnown = state === 'known' || state === 'left';
-        return one
-          .readRecorded(nowMs)
-          .map(({ metric, value }) => ({ metric, value: isKnown ? value : undefined, source, isCut, isInterrupted }));
+        if (state === 'left' && metric.type === 'gauge') return [];
+        const value = state === 'known' || state === 'left' ? one.read('recorder', nowMs) : undefined;
+        return { metric, value, source, isCut: cutMetrics.has(metric.name), isInterrupted: nowMs < interruptedUntilMs };
       }),
     );
   }
@@ -77,23 +80,24 @@ export class Applications {
   /** Returns the series for the rules. An unknown value with a reason keeps a condition, and raises no `no-data`. */
   readings(): RankedReading[] {
     const nowMs = this.#tools.clock.now().monotonicMs;
-    return [...this.#byService.values()].flatMap(({ series, source, state }) => {
+    return [...this.#byService.values()].flatMap(({ series, source, state, lostReplicas }) => {
       const sources = [source];
-      return series.map((one): RankedReading => {
-        const value = state === 'known' ? one.read('rules', nowMs) : undefined;
-        const reason =
-          value === undefined && state !== 'lost' ? 'the application gives no value at present' : undefined;
-        const replicas = (): readonly ReplicaValue[] =>
-          one.readReplicas(nowMs).map((replica) => (state === 'known' ? replica : { ...replica, value: undefined }));
-        return { metric: one.metric, value, reason, sources, replicas, rank: 'application' };
-      });
+      return series
+        .flatMap(({ replicas }) => replicas)
+        .map((one): RankedReading => {
+          const { metric, replica } = one;
+          const value = state === 'known' ? one.read('rules', nowMs) : undefined;
+          const isLost = state === 'lost' || lostReplicas.has(replica);
+          const reason = value === undefined && !isLost ? 'the application gives no value at present' : undefined;
+          return { metric, value, reason, sources, replica, rank: 'application' };
+        });
     });
   }
 }
 
 /**
  * `left`: no replica is on this machine. `lost`: a ready replica has failed for longer than any deployment, and no other
- * replica gives values. `unknown`: the last round lacked values for another reason.
+ * replica gives values. `unknown`: no replica gave values in the last round, for another reason.
  */
 type ApplicationState = 'known' | 'unknown' | 'left' | 'lost';
 
@@ -105,6 +109,10 @@ interface Result extends Scrape {
 class Application {
   readonly source: string;
   series: readonly CombinedSeries[] = [];
+  /** The series of the replicas that the recorder gets. */
+  stored: readonly ReplicaSeries[] = [];
+  /** The names of the ready replicas that have failed for longer than any deployment. */
+  lostReplicas: ReadonlySet<string> = new Set();
   /** The names of the metrics of which some series are left out. */
   cutMetrics: ReadonlySet<string> = new Set();
   obstacle: Obstacle | null = null;
@@ -123,7 +131,8 @@ class Application {
     this.source = applicationSource(service);
   }
 
-  async scrape(targets: readonly Target[], room: number, { readPage, clock }: Tools): Promise<void> {
+  /** @param share the number of series that this application may store, for all its replicas together */
+  async scrape(targets: readonly Target[], share: number, { readPage, clock }: Tools): Promise<void> {
     const roundMs = clock.now().monotonicMs;
     const results = await Promise.all(
       this.#pair(targets).map(async ([target, replica]): Promise<Result> => {
@@ -139,12 +148,13 @@ class Application {
       replica.failingSinceMs = isFailing ? (replica.failingSinceMs ?? nowMs) : null;
       replica.hasMissedRound = samples === null;
     }
-    this.state = stateOf(results, nowMs);
+    this.lostReplicas = namesOf(results.filter(({ replica }) => failedMs(replica, nowMs) >= heldMs));
+    this.state = stateOf(results, this.lostReplicas);
     this.#noteInterruption(results, nowMs);
     const obstacles = results.flatMap(({ obstacle, replica }) =>
       obstacle?.reason === 'app-metrics-unreadable' && failedMs(replica, nowMs) < startupMs ? [] : (obstacle ?? []),
     );
-    if (results.some(({ samples }) => samples !== null)) obstacles.push(...this.#combine(results, room, nowMs));
+    if (results.some(({ samples }) => samples !== null)) obstacles.push(...this.#takeSamples(results, share, nowMs));
     // A name that is still absent is harmless, and must not hide another obstacle.
     this.obstacle = obstacles.find(({ reason }) => reason !== 'app-metrics-absent') ?? obstacles[0] ?? null;
   }
@@ -167,29 +177,44 @@ class Application {
     return Array.from(this.#replicas, ([id, replica]) => [byId.get(id) as Target, replica]);
   }
 
-  #combine(results: readonly Result[], room: number, nowMs: number): Obstacle[] {
-    // During a rollout, the new pod starts beside the old pod. Both may report the length of the same queue.
+  #takeSamples(results: readonly Result[], share: number, nowMs: number): Obstacle[] {
+    // During a rollout, the new pod starts beside the old pod. The gauges of a pod that is not ready tell nothing yet.
     const hasReady = results.some(({ samples, target }) => samples !== null && target.isReady);
     const counted = results.flatMap(({ samples, target }): ReplicaSample[] =>
       (samples ?? [])
         .filter(({ metric }) => target.isReady || !hasReady || metric.type === 'counter')
         .map((sample) => ({ ...sample, replica: target.name })),
     );
-    const replicas = new Set(results.map(({ target }) => target.name));
-    const round = { samples: counted, replicas, isWhole: this.state === 'known', atMs: nowMs };
+    const answered = namesOf(results.filter(({ samples }) => samples !== null));
+    const failing = namesOf(results.filter(({ replica }) => replica.failingSinceMs !== null));
+    const room = Math.min(applicationLimits.seriesOfOne, share);
+    const round = { samples: counted, answered, failing, atMs: nowMs };
     const { series, cutMetrics } = combineSamples(this.series, round, room);
+    const present = series.flatMap(({ isAbsent, replicas }) => (isAbsent ? [] : replicas));
     this.series = series;
-    // After two minutes, the sums continue without a replica that cannot be read.
-    const lacksReplica = round.isWhole && results.some(({ replica }) => failedMs(replica, nowMs) >= startupMs);
+    this.stored = present.slice(0, share);
+    const unstored = present.slice(share).map(({ metric }) => metric.name);
+    // A replica that has never answered has no series whose unknown values would mark a chart.
+    const lacksReplica = results.some(({ replica }) => !replica.hasAnswered && failedMs(replica, nowMs) >= startupMs);
     const cutByPages = lacksReplica
       ? series.map(({ metric }) => metric.name)
       : results.flatMap((result) => result.cutMetrics ?? []);
-    this.cutMetrics = new Set([...cutMetrics, ...cutByPages]);
-    const [name] = cutMetrics;
-    if (name === undefined) return [];
-    const others = cutMetrics.length > 1 ? ` and ${cutMetrics.length - 1} more` : '';
-    return [{ reason: 'app-metrics-limit', text: `only ${room} of its series are kept, which cuts ${name}${others}` }];
+    this.cutMetrics = new Set([...cutMetrics, ...unstored, ...cutByPages]);
+    return cutMetrics.length > 0 ? describeCut(room, cutMetrics) : describeCut(share, [...new Set(unstored)]);
   }
+}
+
+function describeCut(keptSeries: number, cutMetrics: readonly string[]): Obstacle[] {
+  const [name] = cutMetrics;
+  if (name === undefined) return [];
+  const others = cutMetrics.length > 1 ? ` and ${cutMetrics.length - 1} more` : '';
+  return [
+    { reason: 'app-metrics-limit', text: `only ${keptSeries} of its series are kept, which cuts ${name}${others}` },
+  ];
+}
+
+function namesOf(results: readonly Result[]): Set<string> {
+  return new Set(results.map(({ target }) => target.name));
 }
 
 /** Returns -1 for a replica that is not failing. */
@@ -197,12 +222,8 @@ function failedMs({ failingSinceMs }: Replica, nowMs: number): number {
   return failingSinceMs === null ? -1 : nowMs - failingSinceMs;
 }
 
-function stateOf(results: readonly Result[], nowMs: number): ApplicationState {
+function stateOf(results: readonly Result[], lostReplicas: ReadonlySet<string>): ApplicationState {
   if (results.every(({ target }) => target.page === null)) return 'left';
-  if (results.every(({ samples }) => samples === null))
-    return results.some(({ replica }) => failedMs(replica, nowMs) >= heldMs) ? 'lost' : 'unknown';
-  // A sum without a replica that has only just failed would be too low, and could resolve an alert.
-  const hasJustFailed = ({ replica }: Result): boolean =>
-    replica.hasAnswered && replica.failingSinceMs !== null && failedMs(replica, nowMs) < startupMs;
-  return results.some(hasJustFailed) ? 'unknown' : 'known';
+  if (results.some(({ samples }) => samples !== null)) return 'known';
+  return lostReplicas.size > 0 ? 'lost' : 'unknown';
 }

@@ -1,9 +1,8 @@
-/** The series of one application on this machine, into which the samples of all its replicas flow. */
-import { combinationOf, groupBy, inTurns, type MetricCombination, replicaNumberLabel } from '@starling/contract';
+/** The series of one application on this machine. Each replica keeps its own values, and only a reader combines them. */
+import { groupBy, inTurns } from '@starling/contract';
 import { metricId, type MetricDefinition } from '@starling/gossip';
-import type { ReplicaValue, SeriesMetric } from '@starling/telemetry/series/series';
-import { sum } from '@starling/telemetry/measuring/counters';
 import { chooseExponent } from '@starling/telemetry/measuring/user-metrics';
+import { metricOfReplica, numberReplicas } from '@starling/telemetry/series/replica-numbers';
 import { RisingTotal } from './rising-total.js';
 
 export interface Sample {
@@ -22,10 +21,10 @@ export interface ReplicaSample extends Sample {
 export interface Round {
   /** The samples of older replicas come first. */
   readonly samples: readonly ReplicaSample[];
-  /** The names of the replicas that run, whether or not they have answered. */
-  readonly replicas: ReadonlySet<string>;
-  /** False if the round lacks a replica, so that a sum would be too low. */
-  readonly isWhole: boolean;
+  /** The names of the replicas that have answered. */
+  readonly answered: ReadonlySet<string>;
+  /** The names of the replicas that are ready, but have not answered. */
+  readonly failing: ReadonlySet<string>;
   readonly atMs: number;
 }
 
@@ -33,103 +32,79 @@ export interface Round {
 export const heldMs = 5 * 60_000;
 /** After a restart, a program lacks many counters until their first event. So an absent counter stays at rest for a day. */
 const counterHeldMs = 86_400_000;
-/** A number of seconds beyond this is a Unix time. */
-const minUnixSeconds = 1e9;
 
 export type Reader = 'rules' | 'recorder';
 
-export class CombinedSeries {
-  /** The definition for the rules, whose exponent follows the values. */
+/** The values under one replica number. The total of a counter continues when another replica takes the number. */
+export class ReplicaSeries {
+  /** The exponent of this definition follows the values. */
   metric: MetricDefinition;
-  /** The monotonic time of the last sample. */
-  seenAtMs: number;
-  readonly #combination: MetricCombination;
-  /** The definition for the recorder, followed by the definitions of the further replicas that are stored apart. */
-  readonly #recorded: SeriesMetric[];
+  /** The name of the container or pod that has the number. Empty if no replica has the series at present. */
+  replica = '';
   /** Null for a gauge. */
   readonly #total: RisingTotal | null;
-  readonly #replicaTotals = new Map<string, RisingTotal>();
-  /** The values of a gauge in the last round. */
-  #gauges: readonly ReplicaValue[] = [];
-  /** The readers that must still see a new counter at zero, or they would miss its first events. */
+  #gauge: number | undefined;
+  /** The readers that must still see a new counter at zero, or they would miss its first events. Null before any round. */
   #awaitingZero: Set<Reader> | null = null;
 
   constructor(metric: MetricDefinition, nowMs: number) {
-    const isCounter = metric.type === 'counter';
     this.metric = metric;
-    this.seenAtMs = nowMs;
-    this.#combination = isCounter ? 'sum' : combinationOf(metric.name, metric.unit);
-    this.#recorded = [metric];
-    this.#total = isCounter ? new RisingTotal(nowMs) : null;
+    this.#total = metric.type === 'counter' ? new RisingTotal(nowMs) : null;
   }
 
-  /** Returns the value of all replicas together. A gauge of unknown meaning gives the sum, on which stored rules rely. */
   read(reader: Reader, nowMs: number): number | undefined {
-    if (this.#total === null) return this.#combineGauges();
+    if (this.#total === null) return this.#gauge;
     if (this.#awaitingZero?.delete(reader) === true) return 0;
     return reader === 'rules' ? this.#total.promptValueAt(nowMs) : this.#total.valueAt(nowMs);
   }
 
-  readReplicas(nowMs: number): readonly ReplicaValue[] {
-    if (this.#total === null) return this.#gauges;
-    return Array.from(this.#replicaTotals, ([name, total]) => ({ name, value: total.valueAt(nowMs) }));
+  /** @param samples the samples of this series from the replica that has the number */
+  add(samples: readonly Sample[], { failing, atMs }: Round): void {
+    this.#gauge = samples[0]?.value;
+    this.#awaitingZero ??= new Set(samples.some(({ value }) => value > 0) ? ['rules', 'recorder'] : []);
+    this.#total?.add(samples, !failing.has(this.replica), atMs);
+    const value = (this.#total === null ? this.#gauge : this.#total.valueAt(Infinity)) ?? Number.NaN;
+    const exponent = chooseExponent({ value, type: this.metric.type }, this.metric.exponent);
+    if (exponent !== this.metric.exponent) this.metric = { ...this.metric, exponent };
+  }
+}
+
+/** One line of an application's page, with a series for each replica that has the line. */
+export class CombinedSeries {
+  readonly metric: MetricDefinition;
+  /** The monotonic time of the last sample. */
+  seenAtMs: number;
+  /** The series in the order of their numbers. The first series stays without a replica, so that it keeps its alert. */
+  replicas: readonly ReplicaSeries[];
+  /** The names of the replicas that have a number, in the order of these numbers. */
+  #names: readonly string[] = [];
+
+  constructor(metric: MetricDefinition, nowMs: number) {
+    this.metric = metric;
+    this.seenAtMs = nowMs;
+    this.replicas = [new ReplicaSeries(metric, nowMs)];
   }
 
-  /** Returns the series to store. An absent gauge has none, and a gauge of unknown meaning has one for each replica. */
-  readRecorded(nowMs: number): { metric: SeriesMetric; value: number | undefined }[] {
-    const metric = this.#recorded[0] as SeriesMetric;
-    if (this.#combination !== 'unknown')
-      return this.#total === null && this.#gauges.length === 0 ? [] : [{ metric, value: this.read('recorder', nowMs) }];
-    // Numbers outlast the names of pods, so that a rollout takes no further room in the store.
-    return this.#gauges.map(({ value }, index) => {
-      const attributes = (): SeriesMetric['attributes'] => ({
-        ...metric.attributes,
-        [replicaNumberLabel]: `${index + 1}`,
-      });
-      return { metric: (this.#recorded[index] ??= { ...metric, attributes: attributes() }), value };
-    });
+  /** True for a gauge that no replica has at present. */
+  get isAbsent(): boolean {
+    return this.metric.type === 'gauge' && this.#names.length === 0;
   }
 
   /** @param samples the samples of this series in the round */
   add(samples: readonly ReplicaSample[], round: Round): void {
-    const isFirst = this.seenAtMs === round.atMs && this.#replicaTotals.size === 0;
     if (samples.length > 0) this.seenAtMs = round.atMs;
-    if (this.#total === null) this.#setGauges(samples, round);
-    else {
-      if (isFirst && samples.some(({ value }) => value > 0)) this.#awaitingZero = new Set(['rules', 'recorder']);
-      this.#total.add(samples, round.isWhole, round.atMs);
-      this.#addToReplicas(samples, round);
-    }
-    const value = (this.#total === null ? this.#combineGauges() : this.#total.valueAt(Infinity)) ?? Number.NaN;
-    const exponent = chooseExponent({ value, type: this.metric.type }, this.metric.exponent);
-    if (exponent !== this.metric.exponent) this.metric = { ...this.metric, exponent };
-  }
-
-  /** A replica that has only just failed stays without a value, so that it keeps its condition. */
-  #setGauges(samples: readonly ReplicaSample[], { replicas, isWhole }: Round): void {
-    const isFailing = ({ name }: ReplicaValue): boolean =>
-      replicas.has(name) && !samples.some(({ replica }) => replica === name);
-    const failing = isWhole ? [] : this.#gauges.filter(isFailing).map(({ name }) => ({ name, value: undefined }));
-    this.#gauges = [...samples.map(({ replica, value }) => ({ name: replica, value })), ...failing];
-  }
-
-  #addToReplicas(samples: readonly ReplicaSample[], { replicas, isWhole, atMs }: Round): void {
-    for (const { replica } of samples)
-      if (!this.#replicaTotals.has(replica)) this.#replicaTotals.set(replica, new RisingTotal(atMs));
     const byReplica = groupBy(samples, ({ replica }) => replica);
-    for (const [name, total] of this.#replicaTotals) {
-      if (replicas.has(name)) total.add(byReplica.get(name) ?? [], isWhole, atMs);
-      else this.#replicaTotals.delete(name);
-    }
-  }
-
-  #combineGauges(): number | undefined {
-    const values = this.#gauges.flatMap(({ value }) => value ?? []);
-    if (values.length === 0) return undefined;
-    const highest = Math.max(...values);
-    // A new replica gives 0 as the time of its last success, and a mean with 0 would lie decades back.
-    if (this.#combination === 'max' || (this.metric.unit === 's' && highest > minUnixSeconds)) return highest;
-    return sum(values) / (this.#combination === 'mean' ? values.length : 1);
+    // A failing replica keeps its number without a value. A restarted program may not have created its counter yet.
+    const staying = this.#names.filter(
+      (name) => round.failing.has(name) || (this.metric.type === 'counter' && round.answered.has(name)),
+    );
+    this.#names = numberReplicas(this.#names, [...new Set([...byReplica.keys(), ...staying])]);
+    this.replicas = Array.from({ length: Math.max(1, this.#names.length) }, (_, index) => {
+      const series = this.replicas[index] ?? new ReplicaSeries(metricOfReplica(this.metric, index), round.atMs);
+      series.replica = this.#names[index] ?? '';
+      series.add(byReplica.get(series.replica) ?? [], round);
+      return series;
+    });
   }
 }
 

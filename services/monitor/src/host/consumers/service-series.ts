@@ -1,10 +1,11 @@
 /**
  * Turns the scan of the workloads into the series of CPU and memory of each service. A series has the name of a service or
- * a workload, and not of a pod or a container id, so its chart continues across a rollout.
+ * a workload, and not of a pod or a container id, so its chart continues across a rollout. Each replica has its own series.
  */
-import { decodeContainer, decodeUnit } from '@starling/contract';
+import { decodeContainer, decodeUnit, groupBy } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/http';
-import type { ReplicaValue, SeriesMetric, SeriesReading } from '@starling/telemetry/series/series';
+import { metricOfReplica, numberReplicas } from '@starling/telemetry/series/replica-numbers';
+import type { SeriesMetric, SeriesReading } from '@starling/telemetry/series/series';
 import { workloadOfPod } from '@starling/telemetry/machine/pod-names';
 import type { ListedContainer } from '@starling/telemetry/machine/engine-api';
 import { purposeOf, serviceNameOf } from '@starling/telemetry/machine/unit-names';
@@ -29,24 +30,36 @@ export function lastingNameOf(workload: string): string | null {
   return purposeOf(workload) === 'command' ? 'transient units' : serviceNameOf(workload);
 }
 
-function metricsOf(service: string): ServiceMetrics {
-  const gauge = { attributes: { service }, type: 'gauge' } as const;
-  return { cpu: { ...gauge, name: cpuMetric, unit: 's/s' }, memory: { ...gauge, name: memoryMetric, unit: 'By' } };
+/** The replicas of one service, in the order of their numbers. */
+interface Replicas {
+  readonly units: readonly string[];
+  readonly metrics: readonly ServiceMetrics[];
 }
 
-function replicasOf(
-  units: readonly string[],
-  usage: ReadonlyMap<string, ServiceUsage>,
-  measure: 'cpu' | 'memoryBytes',
-): ReplicaValue[] {
-  return units.map((unit) => ({ name: serviceNameOf(unit), value: usage.get(unit)?.[measure] ?? undefined }));
+function metricsOf(service: string, replicaIndex: number): ServiceMetrics {
+  const gauge = { attributes: { service }, type: 'gauge' } as const;
+  return {
+    cpu: metricOfReplica({ ...gauge, name: cpuMetric, unit: 's/s' }, replicaIndex),
+    memory: metricOfReplica({ ...gauge, name: memoryMetric, unit: 'By' }, replicaIndex),
+  };
+}
+
+function readingsOf({ units, metrics }: Replicas, usage: ReadonlyMap<string, ServiceUsage>): SeriesReading[] {
+  return units.flatMap((unit, index) => {
+    const { cpu, memory } = metrics[index] as ServiceMetrics;
+    const replica = serviceNameOf(unit);
+    return [
+      { metric: cpu, value: usage.get(unit)?.cpu ?? undefined, source, replica },
+      { metric: memory, value: usage.get(unit)?.memoryBytes ?? undefined, source, replica },
+    ];
+  });
 }
 
 export class ServiceSeries {
   readings: readonly SeriesReading[] = [];
   /** The lasting name of each workload of the last scan. */
   #names: ReadonlyMap<string, string | null> = new Map();
-  #metrics: ReadonlyMap<string, ServiceMetrics> = new Map();
+  #replicas: ReadonlyMap<string, Replicas> = new Map();
 
   /** Call this method once for each scan. */
   update(
@@ -55,50 +68,41 @@ export class ServiceSeries {
   ): void {
     const firstReplicas = new Map(containers.map(({ unit, replicaOf }) => [unit, replicaOf]));
     const names = new Map<string, string | null>();
-    const sums = new Map<string, { cpu: number | undefined; memory: number | undefined; units: string[] }>();
+    const running: { readonly unit: string; readonly name: string }[] = [];
     for (const [unit, { cpu, memoryBytes }] of usage) {
       const workload = firstReplicas.get(unit) ?? unit;
       const name = this.#names.get(workload) ?? lastingNameOf(workload);
       names.set(workload, name);
-      if (name === null) continue;
-      const sum = sums.get(name) ?? { cpu: undefined, memory: undefined, units: [] };
-      sum.units.push(unit);
-      if (cpu !== null) sum.cpu = (sum.cpu ?? 0) + cpu;
-      if (memoryBytes !== null) sum.memory = (sum.memory ?? 0) + memoryBytes;
-      sums.set(name, sum);
-    }
-    const metrics = new Map<string, ServiceMetrics>();
-    const readings: SeriesReading[] = [];
-    for (const [name, sum] of sums) {
       // A unit whose program has ended keeps an empty control group, and would take two slots for nothing.
-      if (sum.memory === undefined && !sum.cpu) continue;
-      const ofService = this.#metrics.get(name) ?? metricsOf(name);
-      metrics.set(name, ofService);
-      readings.push(
-        { metric: ofService.cpu, value: sum.cpu, source, replicas: () => replicasOf(sum.units, usage, 'cpu') },
-        {
-          metric: ofService.memory,
-          value: sum.memory,
-          source,
-          replicas: () => replicasOf(sum.units, usage, 'memoryBytes'),
-        },
-      );
+      if (name !== null && (memoryBytes !== null || cpu)) running.push({ unit, name });
+    }
+    const replicas = new Map<string, Replicas>();
+    for (const [name, ofService] of groupBy(running, (one) => one.name)) {
+      const previous = this.#replicas.get(name);
+      const present = ofService.map(({ unit }) => unit);
+      const units = numberReplicas(previous?.units ?? [], present);
+      replicas.set(name, {
+        units,
+        metrics: units.map((_, index) => previous?.metrics[index] ?? metricsOf(name, index)),
+      });
     }
     this.#names = names;
-    this.#metrics = metrics;
-    this.readings = readings;
+    this.#replicas = replicas;
+    this.readings = [...replicas.values()].flatMap((ofService) => readingsOf(ofService, usage));
   }
 }
 
 /** The label is not `service`, because Prometheus Operator gives that name to the scraped Service. */
 export function addServiceMetrics(registry: Registry, readings: () => readonly SeriesReading[]): void {
   const add = (name: string, help: string, metricName: string): void => {
-    const read = (): Record<string, number> =>
-      Object.fromEntries(
-        readings().flatMap(({ metric, value }) =>
-          metric.name === metricName && value !== undefined ? [[metric.attributes['service'] ?? '', value]] : [],
-        ),
-      );
+    const read = (): Record<string, number> => {
+      const sums = new Map<string, number>();
+      for (const { metric, value } of readings()) {
+        const service = metric.attributes['service'] ?? '';
+        if (metric.name === metricName && value !== undefined) sums.set(service, (sums.get(service) ?? 0) + value);
+      }
+      return Object.fromEntries(sums);
+    };
     addScrapedMetric(registry, { name, help, label: 'service_name', read });
   };
   add('starling_service_cpu_cores', 'CPUs that a service, container or workload uses on this machine', cpuMetric);

@@ -6,6 +6,7 @@ import {
   printable,
   readFilter,
   replicaLabel,
+  replicaNumberLabel,
   type SelectedSeries,
   splitMetricId,
 } from '@starling/contract';
@@ -50,15 +51,16 @@ export function serviceOfRule(finding: Finding): string | undefined {
 /** Returns the series that has made a rule fire, if that series belongs to a service or a site. */
 export function ruleSeriesOf(finding: Finding): SelectedSeries | undefined {
   const { metric, labels } = evaluatedSeriesOf(finding);
-  const by = ['service', 'site'].find((label) => labels.has(label));
-  if (by === undefined) return undefined;
-  // The stored series have no label with the name of a replica.
-  const remark = labels.delete(replicaLabel) ? ' of all replicas; the threshold is for each' : '';
+  if (!labels.has('service') && !labels.has('site')) return undefined;
+  const by = labels.has('service') ? 'labels' : 'site';
+  // The threshold applies to each replica, and the stored series have the number of a replica instead of its name.
+  labels.delete(replicaLabel);
+  labels.delete(replicaNumberLabel);
   const filter = [...labels].map(([label, value]) => filterOf(label, [value])).join(',');
   const { threshold, thresholdOf } = factsOf(finding);
   // The chart of a counter shows a rate, which the threshold of an increase does not fit.
   const hasLimit = threshold !== undefined && thresholdOf !== 'increase';
-  return { title: printable(metric) + remark, metric, by, filter, node: finding.node, ...(hasLimit && { threshold }) };
+  return { title: printable(metric), metric, by, filter, node: finding.node, ...(hasLimit && { threshold }) };
 }
 
 function evaluatedSeriesOf(finding: Finding): { readonly metric: string; readonly labels: Map<string, string> } {
