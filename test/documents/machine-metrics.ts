@@ -110,7 +110,7 @@ with \`starling.\` are our own. They differ from version 1.44 of the conventions
 \`container.memory.utilization\` and no \`system.cpu.load_average.*\`; \`hw.temperature\` has no \`hw.id\` here, and
 \`process.cpu.time\` no \`cpu.mode\`; and each usage by state has one state.
 
-Counters start with the machine, so that any reader can compute the rate over any time.
+Counters start at zero with the node, so a restart of the node is an ordinary reset.
 [Prometheus](../alert/prometheus.md#names-and-labels) gets translated names. [Some platforms](../operate/limits.md#platforms) have fewer metrics.
 
 ## Collectors

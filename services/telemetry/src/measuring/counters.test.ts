@@ -3,5 +3,5 @@ import { Total } from './counters.js';
 
 it('a total continues to count after one reading of 2^64', () => {
   const total = new Total();
-  expect([10, 2 ** 64, 20, 25].map((value) => total.next(value))).toEqual([10, 10, 10, 15]);
+  expect([10, 2 ** 64, 20, 25].map((value) => total.next(value))).toEqual([0, 0, 0, 5]);
 });

@@ -4,12 +4,12 @@ import { Increase, Total } from './increase.js';
 export { Increase, Total };
 
 /**
- * Adds up the same counter of several devices. A device that appears later counts from its second reading: it may have
- * a past.
+ * Adds up the increases of the same counter of several devices, from zero. Each device counts from its second reading,
+ * since the device may have a past.
  */
 export class DeviceTotal {
   readonly #combine: (increases: readonly number[]) => number;
-  #increases: ReadonlyMap<string, Increase> | undefined;
+  #increases: ReadonlyMap<string, Increase> = new Map();
   #total = 0;
 
   /** `combine` is the sum, or the maximum. */
@@ -20,10 +20,10 @@ export class DeviceTotal {
   /** Returns undefined without devices. */
   next(values: ReadonlyMap<string, number | undefined>): number | undefined {
     const previous = this.#increases;
-    const increases = new Map([...values.keys()].map((device) => [device, previous?.get(device) ?? new Increase()]));
+    const increases = new Map([...values.keys()].map((device) => [device, previous.get(device) ?? new Increase()]));
     this.#increases = increases;
     const changes = [...values].map(([device, value]) => increases.get(device)?.next(value) ?? 0);
-    this.#total += this.#combine(previous === undefined ? [...values.values()].map((value) => value ?? 0) : changes);
+    this.#total += this.#combine(changes);
     return values.size === 0 ? undefined : this.#total;
   }
 }

@@ -62,19 +62,20 @@ function changeOf(start: number, total: number, isFewEvents: boolean): Increase[
   return !isFewEvents && total > start * (1 - smallChange) ? 'dip' : 'reset';
 }
 
-/** Starts at the first total of a counter, and never decreases. */
+/**
+ * Adds up the increases of a counter from zero, and never decreases. A start at the counter's own total would make the sum
+ * fall a little at a restart of the node, and Prometheus would take the whole new sum for an increase.
+ */
 export class Total {
   readonly #increase: Increase;
-  #total: number | undefined;
+  #total = 0;
 
   constructor(owner?: 'kernel' | 'program') {
     this.#increase = new Increase(owner);
   }
 
   next(value: number | undefined): number | undefined {
-    const increase = this.#increase.next(value);
-    if (value === undefined) return undefined;
-    this.#total = this.#total === undefined ? value : this.#total + increase;
-    return this.#total;
+    this.#total += this.#increase.next(value);
+    return value === undefined ? undefined : this.#total;
   }
 }

@@ -11,6 +11,18 @@ afterEach(() => machine.remove());
 const received = 'system.network.io{network.io.direction="receive"}';
 const diskRead = 'system.disk.io{disk.io.direction="read"}';
 
+/** Starts the collectors while the devices have a long past, lets the devices count so much more, and returns the values. */
+function afterCounting(
+  write: 'writeDisks' | 'writeInterfaces',
+  counts: Readonly<Record<string, number>>,
+): ReturnType<typeof valuesOf> {
+  const past = 1_000_000;
+  machine[write](Object.fromEntries(Object.keys(counts).map((name) => [name, past])));
+  const telemetry = telemetryAt(machine.root);
+  machine[write](Object.fromEntries(Object.entries(counts).map(([name, count]) => [name, past + count])));
+  return valuesOf(telemetry.read());
+}
+
 describe('CPU metrics', () => {
   it('count neither idle time nor waiting for disks as utilization', () => {
     machine.write('proc/stat', 'cpu  100 0 0 100 0 0 0 0 0 0\n');
@@ -18,7 +30,7 @@ describe('CPU metrics', () => {
     machine.write('proc/stat', 'cpu  120 10 10 150 10 0 0 0 0 0\n');
     expect(valuesOf(telemetry.read())).toMatchObject({
       'system.cpu.utilization': 0.4,
-      'system.cpu.time{cpu.mode="user"}': 1.3,
+      'system.cpu.time{cpu.mode="user"}': expect.closeTo(0.3),
       'system.cpu.time{cpu.mode="iowait"}': 0.1,
     });
   });
@@ -27,7 +39,7 @@ describe('CPU metrics', () => {
     machine.write('proc/stat', 'cpu  100 0 0 100 0 0 0 0 0 0\n');
     const telemetry = telemetryAt(machine.root);
     machine.write('proc/stat', 'cpu  190 0 0 100 0 0 0 0 0 0\n');
-    expect(valuesOf(telemetry.peek())['system.cpu.time{cpu.mode="user"}']).toBeCloseTo(1.9);
+    expect(valuesOf(telemetry.peek())['system.cpu.time{cpu.mode="user"}']).toBeCloseTo(0.9);
     machine.write('proc/stat', 'cpu  190 0 0 110 0 0 0 0 0 0\n');
     expect(valuesOf(telemetry.read())['system.cpu.utilization']).toBeCloseTo(0.9);
   });
@@ -45,12 +57,14 @@ describe('CPU metrics', () => {
     machine.write('proc/stat', 'cpu  110 0 110 980 48 0 0 0 0 0\n');
     const values = valuesOf(telemetry.read());
     expect(values['system.cpu.utilization']).toBeCloseTo(0.2);
-    expect(values['system.cpu.time{cpu.mode="iowait"}']).toBe(0.5);
+    expect(values['system.cpu.time{cpu.mode="iowait"}']).toBe(0);
   });
 
   it('omit only the mode that cannot be read', () => {
+    machine.write('proc/stat', 'cpu  100 0 100 900 ? 0 0 0 0 0\n');
+    const telemetry = telemetryAt(machine.root);
     machine.write('proc/stat', 'cpu  100 0 100 900 ? 0 0 7 0 0\n');
-    const values = valuesOf(telemetryAt(machine.root).read());
+    const values = valuesOf(telemetry.read());
     expect(values['system.cpu.time{cpu.mode="steal"}']).toBe(0.07);
     expect(values).not.toHaveProperty('system.cpu.time{cpu.mode="iowait"}');
   });
@@ -105,9 +119,12 @@ describe('a container', () => {
     machine.write('sys/fs/cgroup/memory/box/memory.stat', 'inactive_file 0\ntotal_inactive_file 40\n');
     machine.write('sys/fs/cgroup/cpu/box/cpu.cfs_quota_us', '200000\n');
     machine.write('sys/fs/cgroup/cpu/box/cpu.cfs_period_us', '100000\n');
-    machine.write('sys/fs/cgroup/cpu/box/cpu.stat', 'nr_periods 9\nthrottled_time 3000000000\n');
-    machine.write('sys/fs/cgroup/cpuacct/cpuacct.usage', '5000000000\n');
-    expect(valuesOf(telemetryAt(machine.root).read())).toMatchObject({
+    machine.write('sys/fs/cgroup/cpu/box/cpu.stat', 'nr_periods 9\nthrottled_time 1000000000\n');
+    machine.write('sys/fs/cgroup/cpuacct/cpuacct.usage', '1000000000\n');
+    const telemetry = telemetryAt(machine.root);
+    machine.write('sys/fs/cgroup/cpu/box/cpu.stat', 'nr_periods 9\nthrottled_time 4000000000\n');
+    machine.write('sys/fs/cgroup/cpuacct/cpuacct.usage', '6000000000\n');
+    expect(valuesOf(telemetry.read())).toMatchObject({
       'container.memory.utilization': 0.3,
       'container.cpu.time': 5,
       'starling.container.cpu.throttled_time': 3,
@@ -161,27 +178,26 @@ describe('disks', () => {
     machine.addDisk('md0', 'virtual/block');
     machine.addDisk('nvme1c0n1', 'virtual/nvme-fabrics/ctl/nvme0');
     machine.addDisk('nvme1n1', 'virtual/nvme-subsystem/nvme-subsys1');
-    machine.writeDisks(sectors);
-    expect(valuesOf(telemetryAt(machine.root).read())[diskRead]).toBe(15 * 512);
+    expect(afterCounting('writeDisks', sectors)[diskRead]).toBe(15 * 512);
   });
 
   it('are counted without their partitions if there is no /sys', () => {
-    machine.writeDisks({ sda: 10, sda1: 7, nvme0n1: 5, nvme0n1p1: 3, sdaa: 1 });
-    expect(valuesOf(telemetryAt(machine.root).read())[diskRead]).toBe(16 * 512);
+    expect(afterCounting('writeDisks', { sda: 10, sda1: 7, nvme0n1: 5, nvme0n1p1: 3, sdaa: 1 })[diskRead]).toBe(
+      16 * 512,
+    );
   });
 
   it('have the busy time of the busiest one', () => {
     machine.writeDisks({ sda: 1_000, sdb: 0 });
     const telemetry = telemetryAt(machine.root);
-    expect(valuesOf(telemetry.read())['system.disk.io_time']).toBe(1);
+    expect(valuesOf(telemetry.read())['system.disk.io_time']).toBe(0);
     machine.writeDisks({ sda: 1_500, sdb: 700 });
-    expect(valuesOf(telemetry.read())['system.disk.io_time']).toBeCloseTo(1.7);
+    expect(valuesOf(telemetry.read())['system.disk.io_time']).toBeCloseTo(0.7);
   });
 
   it('are all read from a long file', () => {
     const names = Array.from({ length: 2_000 }, (_, i) => `disk${'abcdefghij'[i % 10]}${'x'.repeat(i / 10)}`);
-    machine.writeDisks(Object.fromEntries(names.map((name) => [name, 1])));
-    expect(valuesOf(telemetryAt(machine.root).read())[diskRead]).toBe(2_000 * 512);
+    expect(afterCounting('writeDisks', Object.fromEntries(names.map((name) => [name, 1])))[diskRead]).toBe(2_000 * 512);
   });
 });
 
@@ -189,8 +205,7 @@ describe('network interfaces', () => {
   it('are not counted again as bridges, bonds or tunnels', () => {
     machine.addInterface('uplink', 'pci0000:00');
     for (const name of ['lo', 'mybridge', 'guest7']) machine.addInterface(name, 'virtual');
-    machine.writeInterfaces({ lo: 9, uplink: 100, mybridge: 100, guest7: 100 });
-    expect(valuesOf(telemetryAt(machine.root).read())[received]).toBe(100);
+    expect(afterCounting('writeInterfaces', { lo: 9, uplink: 100, mybridge: 100, guest7: 100 })[received]).toBe(100);
   });
 
   it('are counted once when both ends of a pair are hardware', () => {
@@ -198,12 +213,10 @@ describe('network interfaces', () => {
     machine.addInterface('fast0', 'pci0000:00');
     machine.link('sys/class/net/fast0/master', '../../../vmbus/net/eth0');
     machine.link('sys/class/net/eth0/lower_fast0', '../../../pci0000:00/net/fast0');
-    machine.writeInterfaces({ eth0: 100, fast0: 100 });
-    expect(valuesOf(telemetryAt(machine.root).read())[received]).toBe(100);
+    expect(afterCounting('writeInterfaces', { eth0: 100, fast0: 100 })[received]).toBe(100);
     machine.addInterface('port1', 'mdio');
     machine.link('sys/class/net/port1/lower_eth0', '../../../vmbus/net/eth0');
-    machine.writeInterfaces({ eth0: 100, fast0: 100, port1: 60 });
-    expect(valuesOf(telemetryAt(machine.root).read())[received]).toBe(100);
+    expect(afterCounting('writeInterfaces', { eth0: 100, fast0: 100, port1: 60 })[received]).toBe(100);
   });
 
   it('of a container are counted although they are virtual, but a bridge inside it is not', () => {
@@ -211,8 +224,7 @@ describe('network interfaces', () => {
     machine.write('sys/class/net/eth0/iflink', '44\n');
     machine.write('sys/class/net/eth0/ifindex', '2\n');
     machine.link('sys/class/net/inner1/master', '../docker0');
-    machine.writeInterfaces({ lo: 9, eth0: 100, docker0: 50, inner1: 50 });
-    expect(valuesOf(telemetryAt(machine.root).read())[received]).toBe(100);
+    expect(afterCounting('writeInterfaces', { lo: 9, eth0: 100, docker0: 50, inner1: 50 })[received]).toBe(100);
   });
 
   it('that appear later are counted from their second reading', () => {
@@ -227,13 +239,14 @@ describe('network interfaces', () => {
   });
 
   it('may have a colon in their name', () => {
-    machine.writeInterfaces({ 'eth0:1': 100 });
-    expect(valuesOf(telemetryAt(machine.root).read())[received]).toBe(100);
+    expect(afterCounting('writeInterfaces', { 'eth0:1': 100 })[received]).toBe(100);
   });
 
   it('are counted without the values that cannot be read', () => {
+    machine.writeInterfaces({ eth0: 0, eth1: 0 });
+    const telemetry = telemetryAt(machine.root);
     machine.write('proc/net/dev', 'eth0: 100 1 18446744073709551615 0 0 0 0 0 50 1 0 0 0 0 0 0\neth1: x\n');
-    expect(valuesOf(telemetryAt(machine.root).read())).toMatchObject({
+    expect(valuesOf(telemetry.read())).toMatchObject({
       [received]: 100,
       'system.network.io{network.io.direction="transmit"}': 50,
       'system.network.errors{network.io.direction="receive"}': 0,
@@ -384,11 +397,15 @@ describe('temperatures', () => {
 });
 
 describe('telemetry', () => {
-  it('contains pressure, swapping, OOM kills and retransmissions', async () => {
-    machine.write('proc/pressure/io', 'some avg10=1.00 avg60=0.00 total=2500000\nfull avg10=0.00 total=1000000\n');
-    machine.write('proc/vmstat', 'pswpin 3\npswpout 4\noom_kill 2\n');
-    machine.write('proc/net/snmp', 'Tcp: RtoMin RetransSegs InErrs\nTcp: 200 42 0\n');
+  it('contains pressure, swapping, OOM kills and retransmissions since its start', async () => {
+    machine.write('proc/pressure/io', 'some avg10=1.00 avg60=0.00 total=1000000\nfull avg10=0.00 total=1000000\n');
+    machine.write('proc/vmstat', 'pswpin 3\npswpout 1\noom_kill 1\n');
+    machine.write('proc/net/snmp', 'Tcp: RtoMin RetransSegs InErrs\nTcp: 200 100 0\n');
     const telemetry = telemetryAt(machine.root);
+    await telemetry.readSlow();
+    machine.write('proc/pressure/io', 'some avg10=1.00 avg60=0.00 total=3500000\nfull avg10=0.00 total=2000000\n');
+    machine.write('proc/vmstat', 'pswpin 3\npswpout 5\noom_kill 3\n');
+    machine.write('proc/net/snmp', 'Tcp: RtoMin RetransSegs InErrs\nTcp: 200 142 0\n');
     expect(valuesOf([...telemetry.read(), ...(await telemetry.readSlow())])).toMatchObject({
       'starling.pressure.io.some': 2.5,
       'starling.pressure.io.full': 1,

@@ -82,8 +82,7 @@ export class UsageMeter {
       cpu: rateOf('busySeconds'),
       stolenCpus: rateOf('stolenSeconds'),
       memory: this.memory().usedBytes,
-      // The first scan may precede the first reading of the disks.
-      io: before.diskBytes === 0 ? 0 : rateOf('diskBytes'),
+      io: rateOf('diskBytes'),
     };
   }
 
