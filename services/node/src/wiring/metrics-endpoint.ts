@@ -10,7 +10,7 @@ import {
   networkExposition,
 } from '@starling/telemetry/prometheus/network-exposition';
 import { createMetrics, type Metrics } from '@starling/telemetry/prometheus/process-metrics';
-import { ScrapeRhythm, valuesAt } from '@starling/telemetry/prometheus/scrape-rhythm';
+import { ScrapeIntervals } from '@starling/telemetry/prometheus/scrape-intervals';
 import { nodeExposition, nodeMetricsPath, scrapeTargets } from '@starling/telemetry/prometheus/scrape-targets';
 import type { KnownKind } from '@starling/telemetry/records/record-kind';
 import type { FindingsReader } from '@starling/telemetry/view/network-reader';
@@ -30,9 +30,6 @@ export interface StartedParts {
   readonly checks: () => readonly CheckInfo[];
 }
 
-/** A node publishes a sample at least this often, up to 3,000 machines. */
-const maxSampleGapMs = 72_000;
-
 const noMetrics: ReadonlySet<string> = new Set();
 
 export class MetricsEndpoint {
@@ -42,7 +39,7 @@ export class MetricsEndpoint {
   readonly #base: NodeBase;
   /** Has only this node, without any record. */
   readonly #emptyView: NetworkState;
-  readonly #rhythm = new ScrapeRhythm();
+  readonly #intervals = new ScrapeIntervals();
   #started: StartedParts | null = null;
 
   constructor(base: NodeBase, kinds: readonly KnownKind[]) {
@@ -136,11 +133,9 @@ export class MetricsEndpoint {
    */
   #onNetworkScraped(client: string, onlyNode?: string): (node: NodeSummary) => NodeSummary['values'] {
     const view = this.#view;
-    const { intervalMs, countersAtMs } = this.#rhythm.onScrape(`${client} ${onlyNode ?? ''}`, view.now().monotonicMs);
+    const intervalMs = this.#intervals.onScrape(`${client} ${onlyNode ?? ''}`, view.now().monotonicMs);
     this.#started?.member.submit({ type: 'network-scraped', intervalMs });
-    if (countersAtMs === null) return ({ values }) => values;
-    const counters = view.countersSince(countersAtMs - maxSampleGapMs, onlyNode);
-    return (node) => valuesAt(node, counters, countersAtMs);
+    return (node) => view.withDelayedCounters(node);
   }
 
   *#networkExposition(client: string): Generator<string> {

@@ -7,7 +7,7 @@ it('shares equal lists, and keeps their metrics until the last use ends', () => 
   const registry = new MetricRegistry();
   const [first, second, finer] = [jobs(), jobs(), jobs(-1)].map((metrics) => registry.addList(metrics, false));
   expect(second).toBe(first);
-  expect(finer).toEqual([{ id: 'jobs', exponent: -1 }]);
+  expect(finer).toEqual([{ id: 'jobs', exponent: -1, isCounter: false }]);
   for (const list of [first, finer]) registry.removeList(list ?? []);
   expect(registry.definition('jobs')).toBeDefined();
   registry.removeList(second ?? []);

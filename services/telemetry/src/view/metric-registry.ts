@@ -17,7 +17,7 @@ interface RegisteredMetric {
 }
 
 /** The metrics that a node publishes, in the order of the values in its measurements. */
-export type MetricList = readonly { readonly id: string; readonly exponent: number }[];
+export type MetricList = readonly { readonly id: string; readonly exponent: number; readonly isCounter: boolean }[];
 
 /** The definitions of all metrics, by id. Each is stored once, however many nodes report the metric. */
 export class MetricRegistry {
@@ -54,11 +54,12 @@ export class MetricRegistry {
     let registered = this.#metrics.get(plainId);
     if (registered === undefined || !isDeepStrictEqual(registered.info, info)) {
       const id = registered === undefined ? plainId : qualifiedMetricId(metric, isSlow);
-      registered = this.#metrics.get(id) ?? { id, info, isQualified: id !== plainId, entry: { id, exponent }, uses: 0 };
+      const entry = { id, exponent, isCounter: type === 'counter' };
+      registered = this.#metrics.get(id) ?? { id, info, isQualified: id !== plainId, entry, uses: 0 };
       this.#metrics.set(id, registered);
     }
     registered.uses += 1;
-    return registered.entry.exponent === exponent ? registered.entry : { id: registered.id, exponent };
+    return registered.entry.exponent === exponent ? registered.entry : { ...registered.entry, exponent };
   }
 
   #remove(id: string): void {

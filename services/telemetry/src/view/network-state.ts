@@ -31,7 +31,6 @@ import type { NodeRecord } from './node-record.js';
 import { NodeTable } from './node-table.js';
 import type { LongRecapReader } from './past/long-past.js';
 import { NetworkPast } from './past/network-past.js';
-import type { SamplesByNode } from './past/recent-samples.js';
 import { ReplacedNodes } from './replaced-nodes.js';
 import type { NetworkStateOptions } from './view-options.js';
 import { ViewUpdater } from './view-updater.js';
@@ -193,11 +192,10 @@ export class NetworkState implements NetworkReader {
     return this.#past.history(range, selection);
   }
 
-  /** Returns the samples of all counters since this time of the monotonic clock, of all nodes or of one node. */
-  countersSince(fromMs: number, node?: NodeId): SamplesByNode {
-    const metrics = Object.entries(this.metrics(node === undefined ? undefined : [node]));
-    const counters = metrics.filter(([, { type }]) => type === 'counter').map(([id]) => id);
-    return this.#past.recent.readNow(fromMs, new Set(counters), node);
+  /** Changes a fresh summary of a node, so that it has the counters that Prometheus gets, and returns its values. */
+  withDelayedCounters({ id, values }: NodeSummary): NodeSummary['values'] {
+    this.#table.nodes.get(id)?.metrics.delayCounters(values, this.#past.recent, this.now().monotonicMs);
+    return values;
   }
 
   historyByNode(range: TimeRange): Promise<Iterable<HistorySeries[]>> {

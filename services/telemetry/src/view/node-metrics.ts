@@ -21,6 +21,8 @@ import {
 import type { ReadDescriptor } from './descriptor-reader.js';
 import type { MetricList } from './metric-registry.js';
 import type { NodeSources } from './node-sources.js';
+import { DelayedCounters } from './past/delayed-counters.js';
+import type { RecentSamples } from './past/recent-samples.js';
 
 /**
  * How many versions of a node's list of metrics are kept. Published values can be decoded only with the list that they
@@ -39,6 +41,7 @@ interface KnownDescriptor extends ReadDescriptor {
 type Values = Pick<NodeSummary, 'values' | 'view' | 'sampleTime' | 'slowSampleTime'>;
 
 export class NodeMetrics {
+  readonly counters = new DelayedCounters();
   readonly #id: NodeId;
   readonly #sources: NodeSources;
   /** The latest versions of the node's name, labels and metric list, newest first. */
@@ -109,6 +112,20 @@ export class NodeMetrics {
   /** Returns the ids of all metrics that this node publishes. */
   metricIds(): string[] {
     return this.#descriptors.flatMap(({ lists }) => [...lists.metrics, ...lists.slowMetrics].map(({ id }) => id));
+  }
+
+  /** Replaces the counters among the node's latest values by the values that Prometheus gets. */
+  delayCounters(values: Values['values'], samples: RecentSamples, nowMs: number): void {
+    const lists = {
+      metrics: this.#storedSample(kinds.sample)?.metrics ?? [],
+      slowMetrics: this.#storedSample(kinds.slowSample)?.metrics ?? [],
+    };
+    this.counters.delay(values, lists, samples, nowMs);
+  }
+
+  #storedSample(kind: number): ReturnType<NodeMetrics['sampleOf']> {
+    const payload = this.#sources.storedWith(this.#id, kind)?.bundle.payload(kind) ?? null;
+    return payload === null ? null : this.sampleOf(kind, payload);
   }
 
   unmeasured(): NonNullable<NodeDetail['unmeasured']> {

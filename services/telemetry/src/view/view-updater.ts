@@ -2,13 +2,20 @@
 import { type Absence, type Agreement } from '@starling/contract';
 import { type Condition, conditionsKind } from '../records/conditions.js';
 import { isDecodable, type RecordKind } from '../records/record-kind.js';
-import { type EngineEvent, equalBytes, type NodeId, type Now, type RejectionReason } from '@starling/gossip';
+import {
+  type Bundle,
+  type EngineEvent,
+  equalBytes,
+  type NodeId,
+  type Now,
+  type RejectionReason,
+} from '@starling/gossip';
 import { Anomalies } from './anomalies.js';
 import { printableReason } from './event-timeline.js';
 import { describeIsolation, Isolation } from './isolation.js';
 import type { NodeRecord } from './node-record.js';
 import { type NodeTable, podUidLabel } from './node-table.js';
-import type { RecentSamples } from './past/recent-samples.js';
+import type { RecentSamples, SampleContext } from './past/recent-samples.js';
 import { PeerList } from './peer-list.js';
 
 /**
@@ -154,8 +161,7 @@ export class ViewUpdater {
     node.cachedStatus = null;
     for (const { kind, payload } of bundle.records) {
       if (!event.kinds.includes(kind)) continue;
-      const sample = node.metrics.sampleOf(kind, payload);
-      if (sample !== null) this.#recent.add(origin, sample.metrics, sample.values, now.monotonicMs - ageMs, unbrokenMs);
+      this.#storeSample(node, event, { kind, payload }, now.monotonicMs - ageMs, unbrokenMs);
       const featureKind = this.#table.sources.kinds.get(kind);
       if (featureKind !== undefined && isDecodable(featureKind))
         this.#onFeatureRecord(node, featureKind, payload, previous[event.kinds.indexOf(kind)]);
@@ -172,6 +178,28 @@ export class ViewUpdater {
     if (restart !== undefined) this.#table.timeline.addRestart(origin, restart, now);
     const hasNewState = event.kinds.includes(conditionsKind.number) || node.records.unreadable !== unreadableBefore;
     this.#table.notifyChanged(origin, isDescribed ? 'description' : hasNewState ? 'state' : 'record');
+  }
+
+  #storeSample(
+    node: NodeRecord,
+    { bundle, path }: EventOf<'bundle-merged'>,
+    { kind, payload }: Bundle['records'][number],
+    atMs: number,
+    unbrokenMs: number,
+  ): void {
+    const sample = node.metrics.sampleOf(kind, payload);
+    if (sample === null) return;
+    const { incarnation } = bundle;
+    const store = ({ previous, isAfterBreak = false }: SampleContext): number | undefined =>
+      this.#recent.add(node.id, sample.metrics, sample.values, atMs, {
+        unbrokenMs,
+        incarnation,
+        previous,
+        isAfterBreak,
+      });
+    // All nodes must serve the same counters. Only readers get a live sample, and the age of a restored sample is an estimate.
+    if (path === 'live' || path === 'restored') store({});
+    else node.metrics.counters.add(kind, bundle, atMs, store);
   }
 
   /** The old records of a departed node are about to be dismissed, and must not show the node as missing until then. */

@@ -46,9 +46,11 @@ export function sampledValues(
   type: MetricInfo['type'] | undefined,
   offsetMs: number,
 ): PastValues {
-  const { timesMs, values } = withSkippedValues(samples, type);
+  const { timesMs, values, incarnations } = withSkippedValues(samples, type);
   const means = values.map((value, i) => {
     if (type !== 'counter') return value;
+    // A counter begins anew with its node: at zero, or in release 0.9.0 at the kernel's total.
+    if (incarnations[i] !== incarnations[i - 1]) return undefined;
     const rate = (1_000 * (value - (values[i - 1] ?? Number.NaN))) / ((timesMs[i] ?? 0) - (timesMs[i - 1] ?? 0));
     return rate >= 0 && Number.isFinite(rate) ? rate : undefined;
   });
@@ -69,23 +71,28 @@ export function sampledValues(
 function withSkippedValues(
   samples: SampledValues,
   type: MetricInfo['type'] | undefined,
-): Pick<SampledValues, 'timesMs' | 'values'> {
+): Pick<SampledValues, 'timesMs' | 'values' | 'incarnations'> {
   const timesMs: number[] = [];
   const values: number[] = [];
+  const incarnations: number[] = [];
   for (const [i, atMs] of samples.timesMs.entries()) {
     const value = samples.values[i] as number;
     const previous = samples.values[i - 1] ?? value;
     const gapMs = atMs - (samples.timesMs[i - 1] ?? atMs);
-    const hasSkipped = gapMs > maxIdleGapMs && gapMs <= Math.min(maxCalmGapMs, samples.unbrokenMs[i] ?? 0);
+    const incarnation = samples.incarnations[i] as number;
+    const isSameRun = incarnation === samples.incarnations[i - 1];
+    const hasSkipped = isSameRun && gapMs > maxIdleGapMs && gapMs <= Math.min(maxCalmGapMs, samples.unbrokenMs[i] ?? 0);
     const steps = hasSkipped ? Math.max(2, Math.round(gapMs / limits.idleIntervalMs)) : 1;
     for (let step = 1; step < steps; step++) {
       timesMs.push(atMs - gapMs * (1 - step / steps));
       values.push(type === 'counter' ? previous + ((value - previous) * step) / steps : previous);
+      incarnations.push(incarnation);
     }
     timesMs.push(atMs);
     values.push(value);
+    incarnations.push(incarnation);
   }
-  return { timesMs, values };
+  return { timesMs, values, incarnations };
 }
 
 /**

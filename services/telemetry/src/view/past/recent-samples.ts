@@ -1,8 +1,7 @@
 /** Keeps the last 15 minutes of samples of all nodes in their encoded form, within a fixed memory limit. */
 import { fromMultiple, type NodeId, pickMultiples } from '@starling/gossip';
 import { forEachInSlices } from '@starling/runtime';
-
-export type SampledMetrics = readonly { readonly id: string; readonly exponent: number }[];
+import type { MetricList } from '../metric-registry.js';
 
 /** The samples of one metric, oldest first. */
 export interface SampledValues {
@@ -11,10 +10,36 @@ export interface SampledValues {
   readonly values: number[];
   /** For how long the node had been alive without a break at each value, up to 255 s. */
   readonly unbrokenMs: number[];
+  /** The lowest byte of the node's incarnation at each value. Counters begin anew when it changes. */
+  readonly incarnations: number[];
+}
+
+/** What this node knew about the origin of a sample when the sample arrived. */
+export interface SampleContext {
+  /** For how long the origin had been alive without a break. */
+  readonly unbrokenMs?: number;
+  readonly incarnation?: number;
+  /** The position of the origin's previous sample of the same kind. */
+  readonly previous?: number | undefined;
+  /** True if the origin has restarted, or a sample may be missing, since the previous sample. */
+  readonly isAfterBreak?: boolean;
+}
+
+/** One stored sample, with the link to the previous sample of its origin. */
+export interface LinkedSample {
+  readonly position: number;
+  readonly previous: number | undefined;
+  readonly isAfterBreak: boolean;
+  readonly atMs: number;
+  readonly metrics: MetricList;
+  /** Returns the encoded values. */
+  values(): Uint8Array;
 }
 
 /** A memory block with encoded measurements of many nodes. Old measurements are dropped one whole block at a time. */
 interface Chunk {
+  /** The position of the block's first byte among all bytes that were ever stored. */
+  readonly position: number;
   readonly bytes: DataView;
   length: number;
   readonly startMs: number;
@@ -24,7 +49,7 @@ interface Chunk {
    * list.
    */
   readonly nodes: NodeId[];
-  readonly metrics: SampledMetrics[];
+  readonly metrics: MetricList[];
 }
 
 /**
@@ -52,31 +77,46 @@ interface Query {
   readonly metrics: ReadonlySet<string>;
   readonly fromMs: number;
   readonly intervalMs: number;
-  readonly indexesByList: Map<SampledMetrics, readonly number[]>;
+  readonly indexesByList: Map<MetricList, readonly number[]>;
 }
 
 export const recentSampleLimits = { ageMs: 15 * 60_000, chunkBytes: 65_536, chunks: 256 } as const;
-/** The size of a stored measurement's header: its index in the block, its time offset, the length of its values, and `unbrokenMs` in seconds. */
-const headerBytes = 9;
+/**
+ * The size of a stored measurement's header: its index in the block, its time offset, the length of its values,
+ * `unbrokenMs` in seconds, the incarnation, `isAfterBreak`, and the distance to the previous sample or 0.
+ */
+const headerBytes = 15;
+const maxDistance = recentSampleLimits.chunks * recentSampleLimits.chunkBytes;
 
 export class RecentSamples {
   #chunks: Chunk[] = [];
 
   /**
-   * Stores one published measurement of a node.
+   * Stores one published measurement of a node, and returns its position for `at`.
    * @param metrics the node's metric list; pass the same array as long as the list is unchanged
    * @param values the encoded values
    * @param atMs when the values were published, on the monotonic clock
-   * @param unbrokenMs for how long the node has been alive without a break
    */
-  add(node: NodeId, metrics: SampledMetrics, values: Uint8Array, atMs: number, unbrokenMs = 0): void {
+  add(
+    node: NodeId,
+    metrics: MetricList,
+    values: Uint8Array,
+    atMs: number,
+    context: SampleContext = {},
+  ): number | undefined {
+    const { unbrokenMs = 0, incarnation = 0, previous, isAfterBreak = false } = context;
     const bytes = headerBytes + values.length;
     let chunk = this.#chunks.at(-1);
     if (chunk === undefined || chunk.length + bytes > recentSampleLimits.chunkBytes) {
-      if (bytes > recentSampleLimits.chunkBytes) return;
+      if (bytes > recentSampleLimits.chunkBytes) return undefined;
       chunk = {
-        ...{ bytes: new DataView(new ArrayBuffer(recentSampleLimits.chunkBytes)), length: 0 },
-        ...{ startMs: atMs, newestMs: atMs, nodes: [], metrics: [] },
+        position: chunk === undefined ? 0 : chunk.position + recentSampleLimits.chunkBytes,
+        bytes: new DataView(new ArrayBuffer(recentSampleLimits.chunkBytes)),
+        length: 0,
+        startMs: atMs,
+        newestMs: atMs,
+        nodes: [],
+        metrics: [],
       };
       this.#chunks = [...this.#chunks, chunk]
         .slice(-recentSampleLimits.chunks)
@@ -90,9 +130,34 @@ export class RecentSamples {
     chunk.bytes.setInt32(chunk.length + 2, Math.round(atMs - chunk.startMs));
     chunk.bytes.setUint16(chunk.length + 6, values.length);
     chunk.bytes.setUint8(chunk.length + 8, Math.min(255, unbrokenMs / 1_000));
+    chunk.bytes.setUint8(chunk.length + 9, incarnation % 256);
+    chunk.bytes.setUint8(chunk.length + 10, isAfterBreak ? 1 : 0);
+    const position = chunk.position + chunk.length;
+    const distance = position - (previous ?? position);
+    chunk.bytes.setUint32(chunk.length + 11, distance > maxDistance ? 0 : distance);
     new Uint8Array(chunk.bytes.buffer).set(values, chunk.length + headerBytes);
     chunk.length += bytes;
     chunk.newestMs = Math.max(chunk.newestMs, atMs);
+    return position;
+  }
+
+  /** Returns the sample at a position, or undefined if the sample has been dropped. */
+  at(position: number | undefined): LinkedSample | undefined {
+    if (position === undefined) return undefined;
+    const at = position % recentSampleLimits.chunkBytes;
+    const chunksAgo = ((this.#chunks.at(-1)?.position ?? 0) - (position - at)) / recentSampleLimits.chunkBytes;
+    const chunk = this.#chunks.at(-1 - chunksAgo);
+    if (chunk?.position !== position - at) return undefined;
+    const { bytes } = chunk;
+    const distance = bytes.getUint32(at + 11);
+    return {
+      position,
+      previous: distance === 0 ? undefined : position - distance,
+      isAfterBreak: bytes.getUint8(at + 10) === 1,
+      atMs: chunk.startMs + bytes.getInt32(at + 2),
+      metrics: chunk.metrics[bytes.getUint16(at)] as MetricList,
+      values: () => new Uint8Array(bytes.buffer, at + headerBytes, bytes.getUint16(at + 6)),
+    };
   }
 
   /**
@@ -106,13 +171,6 @@ export class RecentSamples {
   ): Promise<SamplesByNode> {
     const index = new SampleIndex({ chunks: this.#chunksSince(fromMs), metrics, fromMs, intervalMs }, node);
     await forEachInSlices(index.chunkNumbers(), (number) => index.addChunk(number));
-    return index;
-  }
-
-  /** Reads without a return to the event loop, so `fromMs` must be at most a few minutes ago. */
-  readNow(fromMs: number, metrics: ReadonlySet<string>, node?: NodeId): SamplesByNode {
-    const index = new SampleIndex({ chunks: this.#chunksSince(fromMs), metrics, fromMs, intervalMs: 0 }, node);
-    for (const number of index.chunkNumbers()) index.addChunk(number);
     return index;
   }
 
@@ -157,11 +215,11 @@ class SampleIndex implements SamplesByNode {
 
 function readSamples(positions: readonly number[], query: Query): Map<string, SampledValues> {
   const series = new Map<string, SampledValues>();
-  const selections = new Map<SampledMetrics, Selection>();
+  const selections = new Map<MetricList, Selection>();
   for (const position of positions) {
     const { bytes, startMs, metrics } = query.chunks[Math.floor(position / recentSampleLimits.chunkBytes)] as Chunk;
     const at = position % recentSampleLimits.chunkBytes;
-    const list = metrics[bytes.getUint16(at)] as SampledMetrics;
+    const list = metrics[bytes.getUint16(at)] as MetricList;
     const selection = selections.get(list) ?? select(list, series, query);
     selections.set(list, selection);
     const atMs = startMs + bytes.getInt32(at + 2);
@@ -173,6 +231,7 @@ function readSamples(positions: readonly number[], query: Query): Map<string, Sa
       if (multiple === undefined || metric === undefined) continue;
       metric.timesMs.push(atMs);
       metric.unbrokenMs.push(1_000 * bytes.getUint8(at + 8));
+      metric.incarnations.push(bytes.getUint8(at + 9));
       metric.values.push(fromMultiple(multiple, metric));
     }
   }
@@ -180,13 +239,13 @@ function readSamples(positions: readonly number[], query: Query): Map<string, Sa
 }
 
 /** Finds the queried metrics in a node's metric list, and creates their result arrays in `series`. */
-function select(list: SampledMetrics, series: Map<string, SampledValues>, query: Query): Selection {
+function select(list: MetricList, series: Map<string, SampledValues>, query: Query): Selection {
   const indexes =
     query.indexesByList.get(list) ?? list.flatMap(({ id }, index) => (query.metrics.has(id) ? index : []));
   query.indexesByList.set(list, indexes);
   const metrics = indexes.map((index) => {
-    const { id, exponent } = list[index] as SampledMetrics[number];
-    const sampled = series.get(id) ?? { timesMs: [], values: [], unbrokenMs: [] };
+    const { id, exponent } = list[index] as MetricList[number];
+    const sampled = series.get(id) ?? { timesMs: [], values: [], unbrokenMs: [], incarnations: [] };
     series.set(id, sampled);
     return { exponent, ...sampled };
   });
