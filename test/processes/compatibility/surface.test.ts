@@ -162,7 +162,6 @@ const parts: Record<string, () => Promise<string[]> | string[]> = {
   chart: () => fieldsOfSchema(JSON.parse(chartFile('values.schema.json')) as Schema),
   command: commandLine,
   exit: exits,
-  metric: metrics,
   notification: notifications,
   problem: () => Object.entries(problems).map(([name, { status }]) => `${name} ${status}`),
   route: routes,
@@ -176,28 +175,34 @@ const parts: Record<string, () => Promise<string[]> | string[]> = {
     const ids = Object.keys((await node.self()).node.values).filter((id) => !id.startsWith('queue_length'));
     return ids.map((id) => id.replaceAll(/="(?:[^"\\]|\\.)*"/g, ''));
   },
+  // The counters of /metrics/network appear 75 s after the start, so this part comes last.
+  metric: metrics,
 };
 
-it.each(Object.entries(parts))('every released entry of the type "%s" exists', async (part, read) => {
-  const isExpected = (entry: string) => conditional.every(([pattern, exists]) => exists || !pattern.test(entry));
-  const listed = readList().filter((entry) => entry.startsWith(`${part} `) && isExpected(entry));
-  const found = new Set<string>();
-  const missing = async () => {
-    for (const entry of prefixed(part, await read())) if (!unlisted.test(entry)) found.add(entry);
-    return listed.filter((entry) => !found.has(entry));
-  };
-  const message = 'Programs of users rely on these entries of surface.txt; add new names instead of changing them';
-  // Some series appear only after the first event of their kind.
-  if (part === 'metric' || part === 'value')
-    await expect.poll(missing, { message, timeout: 30_000, interval: 500 }).toEqual([]);
-  else expect(await missing(), message).toEqual([]);
-  if (isWriting) writeFileSync(file, `${[...new Set([...readList(), ...found])].sort().join('\n')}\n`);
-});
+it.each(Object.entries(parts))(
+  'every released entry of the type "%s" exists',
+  async (part, read) => {
+    const isExpected = (entry: string) => conditional.every(([pattern, exists]) => exists || !pattern.test(entry));
+    const listed = readList().filter((entry) => entry.startsWith(`${part} `) && isExpected(entry));
+    const found = new Set<string>();
+    const missing = async () => {
+      for (const entry of prefixed(part, await read())) if (!unlisted.test(entry)) found.add(entry);
+      return listed.filter((entry) => !found.has(entry));
+    };
+    const message = 'Programs of users rely on these entries of surface.txt; add new names instead of changing them';
+    // Some series appear only after the first event of their kind.
+    if (part === 'metric' || part === 'value')
+      await expect.poll(missing, { message, timeout: 150_000, interval: 1_000 }).toEqual([]);
+    else expect(await missing(), message).toEqual([]);
+    if (isWriting) writeFileSync(file, `${[...new Set([...readList(), ...found])].sort().join('\n')}\n`);
+  },
+  180_000,
+);
 
 it('the list is sorted, has every type of entry, and no other', () => {
   const list = readList();
   expect(list).toEqual([...new Set(list)].sort());
-  expect([...new Set(list.map((entry) => entry.split(' ')[0]))]).toEqual(Object.keys(parts));
+  expect([...new Set(list.map((entry) => entry.split(' ')[0]))]).toEqual(Object.keys(parts).sort());
 });
 
 it.skipIf(!isInHistory(lastRelease))(

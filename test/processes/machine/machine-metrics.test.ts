@@ -193,7 +193,8 @@ it.skipIf(skipReason !== '')(`each metric agrees with the tools of a busy machin
   const rounds: Comparison[] = [];
   for (let round = 0; round < 5; round++) rounds.push(...(await compare(telemetryAt())));
   const outliers = rounds.filter(
-    ({ value, before, after, allowed }) => !isBetween(value, [before, after], 0.02, allowed),
+    // A counter begins at zero, so only its increase is compared, below.
+    ({ type, value, before, after, allowed }) => type === 'gauge' && !isBetween(value, [before, after], 0.02, allowed),
   );
   // A gauge, such as the used memory, may rise and fall between its two references, so the majority of the rounds decides.
   expect(outliers.filter(({ id }) => outliers.filter((other) => other.id === id).length >= 3)).toEqual([]);
