@@ -64,6 +64,17 @@ it('the question of a chart becomes a rule, with the threshold in the unit of th
   expect(thresholdOf(7, scaleOf('system.cpu.utilization', '1', 0.5))).toBe(0.07);
 });
 
+it('the rule for the metric of an application gives all replicas one alert', () => {
+  const queue = { name: 'queue_length', title: 'queue_length', unit: '1', combine: 'mean' } as const;
+  const selection = { where: {}, machines: [], labels: ['service', 'starling.replica_number'] };
+  const choice = { direction: 'above', threshold: 100, overMinutes: 0, isCritical: false } as const;
+  expect(ruleFieldsOf(queue, selection, choice)).toEqual({
+    metric: 'queue_length',
+    above: 100,
+    text: 'queue_length: {service} is at {value}',
+  });
+});
+
 it('a default rule is described in percent', () => {
   const rule = {
     name: 'a',

@@ -97,10 +97,11 @@ export function ruleFieldsOf(
   { direction, threshold, overMinutes, isCritical }: AlertChoice,
 ): RuleFields {
   const { machines } = selection;
-  // The total of a machine depends on how many pods of a service run there, so the rule evaluates each replica.
-  const where = selection.labels.includes('service') ? { ...selection.where, [replicaLabel]: ['*'] } : selection.where;
+  // Each pod has its own CPU and memory, but the replicas of an application may all report one shared queue.
+  const namesReplica = name.startsWith('starling.service.') && selection.labels.includes('service');
+  const where = namesReplica ? { ...selection.where, [replicaLabel]: ['*'] } : selection.where;
   const labels = selection.labels.flatMap((label) =>
-    label === replicaNumberLabel ? [] : label === 'service' ? replicaLabel : label,
+    label === replicaNumberLabel ? [] : label === 'service' && namesReplica ? replicaLabel : label,
   );
   const subject = labels.length === 0 ? title : `${title}: ${labels.map((label) => `{${label}}`).join(' ')}`;
   return {

@@ -87,17 +87,12 @@ const outcome = computed(() => {
   return `${mayMiss ? 'As far as the preview sees' : 'In this range'}, the rule would have fired ${count === 1 ? `once, at ${start}` : `${count} times, last at ${start}`}, for ${total} in all.`;
 });
 const remarks = computed(() => {
-  const { lines = [], omitted = 0, missing = [], labels = [] } = single.value ?? {};
+  const { lines = [], omitted = 0, missing = [] } = single.value ?? {};
   const stepMs = Math.max(0, ...lines.map((line) => line.stepMs));
   return [
     ...(combinesSeries(props.response)
       ? [
           `The chart combines ${seriesCountOf(props.response)} series. The rule and this preview compare each series on each machine with the threshold.`,
-        ]
-      : []),
-    ...(labels.includes('service')
-      ? [
-          'The rule evaluates each container or pod on its own. Where several replicas share a machine, the preview shows them together.',
         ]
       : []),
     ...(stepMs > 60_000 * form.overMinutes

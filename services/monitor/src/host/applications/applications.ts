@@ -69,10 +69,11 @@ export class Applications {
     return [...this.#byService.values()].flatMap(({ stored, source, state, cutMetrics, interruptedUntilMs }) =>
       stored.flatMap((one) => {
         const { metric } = one;
-        // An application that has left has no gauges, and its counters are at rest.
-        if (state === 'left' && metric.type === 'gauge') return [];
+        const isInterrupted = nowMs < interruptedUntilMs;
+        // The counters of an application that has left stay until the recorder has their last increase.
+        if (state === 'left' && (metric.type === 'gauge' || !isInterrupted)) return [];
         const value = state === 'known' || state === 'left' ? one.read('recorder', nowMs) : undefined;
-        return { metric, value, source, isCut: cutMetrics.has(metric.name), isInterrupted: nowMs < interruptedUntilMs };
+        return { metric, value, source, isCut: cutMetrics.has(metric.name), isInterrupted };
       }),
     );
   }
