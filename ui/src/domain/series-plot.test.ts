@@ -120,3 +120,12 @@ it('the metric of an application opens by service, unless its address chooses th
     'machine',
   ]);
 });
+
+it('a gauge of a user opens with a line for each series if a service or a machine has several', () => {
+  const groupingOf = (label: string, series: number, machines: number): string => {
+    const listed = { name: 'queue', labels: [{ name: label }], isMeaningUnknown: true, series, machines };
+    return questionOfAddress('queue', {}, [listed as ListedSeriesMetric]).by;
+  };
+  expect([groupingOf('service', 1, 1), groupingOf('service', 3, 3)]).toEqual(['service', 'machine,labels']);
+  expect([groupingOf('queue', 3, 3), groupingOf('queue', 4, 3)]).toEqual(['machine', 'machine,labels']);
+});

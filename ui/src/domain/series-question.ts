@@ -32,11 +32,12 @@ export function usualGroupingOf(metric: string): string {
   return Object.entries(labelsByPrefix).find(([prefix]) => metric.startsWith(prefix))?.[1] ?? 'machine';
 }
 
-/** A gauge of unknown meaning opens with a line for each series, and the metric of an application with a line for each service. */
-export function firstGroupingOf({ name, labels, isMeaningUnknown }: ListedSeriesMetric): string {
+/** The metric of an application opens with a line for each service. A gauge of a user opens with no line of several series. */
+export function firstGroupingOf({ name, labels, isMeaningUnknown, series, machines }: ListedSeriesMetric): string {
   if (isBuiltIn(name)) return usualGroupingOf(name);
-  if (isMeaningUnknown === true) return eachSeries;
-  return labels.some((label) => label.name === 'service') ? 'service' : usualGroupingOf(name);
+  const hasServices = labels.some((label) => label.name === 'service');
+  if (isMeaningUnknown === true && series > (hasServices ? 1 : machines)) return eachSeries;
+  return hasServices ? 'service' : usualGroupingOf(name);
 }
 
 export function questionOf(metric: string, fields: Partial<SeriesQuestion> = {}): SeriesQuestion {

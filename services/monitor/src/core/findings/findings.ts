@@ -11,6 +11,7 @@ import { groupFindings } from '../causes/grouping.js';
 import { HarmSearch } from '../causes/harm-search.js';
 import { withHarmsAndLeads } from '../causes/leads.js';
 import { withFaultsOfMostMachines } from '../causes/most-machines.js';
+import { withSharedReplicaAlerts } from '../causes/replica-alerts.js';
 import type { LoggedIncident } from '../incidents/incident.js';
 import { IncidentLog } from '../incidents/incident-log.js';
 import type { Problems } from '../incidents/problem.js';
@@ -275,11 +276,12 @@ export class Findings {
     let silencedKeys: ReadonlySet<string> | undefined;
     const findSilenced = (): string[] =>
       review('silence', reviewed).flatMap(({ key, silence }) => (silence ? key : []));
+    const isSilenced = ({ key }: Finding): boolean => (silencedKeys ??= new Set(findSilenced())).has(key);
     const grouping = groupFindings(reviewed, graph, {
       kindOf,
       nowMs: now.wallMs,
       nameOf: view.nameOf,
-      isSilenced: ({ key }) => (silencedKeys ??= new Set(findSilenced())).has(key),
+      isSilenced,
       history: {
         previous: (key) => this.#listed.get(key),
         wasExpected: (finding) => this.#tracker.wasExpected(finding),
@@ -287,7 +289,7 @@ export class Findings {
       },
       exceptions: this.exceptions,
     });
-    const grouped = withFaultsOfMostMachines(grouping.findings, {
+    const grouped = withFaultsOfMostMachines(withSharedReplicaAlerts(grouping.findings, isSilenced), {
       kindOf,
       machines: countMachines(view, grouping.findings),
       wasListed: (key) => this.#listed.has(key),
