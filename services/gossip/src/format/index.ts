@@ -35,6 +35,7 @@ export { Reader } from './reader.js';
 export { type RejectionReason, rejectionReasons } from './rejection-reason.js';
 export type { Result } from './result.js';
 export * from './revocations.js';
+export * from './precision.js';
 export * from './sample.js';
 export * from './seed-list.js';
 export * from './signature.js';

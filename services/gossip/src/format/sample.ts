@@ -22,7 +22,7 @@ export const viewDigestBytes = 8;
 const maxMultiple = 2 ** 52 - 1;
 
 /** The nearest multiple; undefined if the value is missing, not finite or too large. */
-export function toMultiple(value: number | undefined, metric: MetricDefinition): number | undefined {
+export function toMultiple(value: number | undefined, metric: Pick<MetricDefinition, 'exponent'>): number | undefined {
   if (value === undefined || !Number.isFinite(value)) return undefined;
   const multiple = Math.round(metric.exponent < 0 ? value * 10 ** -metric.exponent : value / 10 ** metric.exponent);
   if (Math.abs(multiple) > maxMultiple) return undefined;
