@@ -1,10 +1,10 @@
 /**
  * Evaluates the threshold rules against this machine's metrics. A rule that fires for a series is called a condition.
  */
-import { groupBy } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
 import { isExplanationOf } from '../../records/earlier-texts.js';
 import type { Reading } from '@starling/telemetry/feature/feature';
+import { LabelIndex } from './label-index.js';
 import { ruleOf, withoutParts, withOverflow, worstFirst } from './overflow.js';
 import type { Condition, ExplainingFacts, Explanation } from '@starling/telemetry/records/conditions';
 import { faultMetrics, type Rule, type Rules } from './rules.js';
@@ -120,13 +120,17 @@ export class ConditionMonitor {
    * publish. `isComplete` is true if the readings cover all metrics of this machine.
    */
   update(readings: readonly Reading[], isComplete: boolean, now: Now): ConditionChanges | null {
-    const byName = groupBy(readings, ({ metric }) => metric.name);
-    const failed = byName.get('starling.source.failed')?.filter(({ value }) => value !== 0) ?? [];
+    const index = new LabelIndex(readings);
+    const failed = index.candidates('starling.source.failed').filter(({ value }) => value !== 0);
     const failedSources = new Set(
       failed.map(({ metric: { attributes } }) => `${attributes['kind']} ${attributes['source']}`),
     );
-    for (const rule of this.#rules.values())
-      rule.update((name) => byName.get(name) ?? [], { now, isComplete, failedSources });
+    for (const watched of this.#rules.values()) {
+      const { where, fallback } = watched.rule;
+      const readingsOf = (name: string): readonly Reading[] =>
+        index.candidates(name, name === fallback?.metric ? undefined : where);
+      watched.update(readingsOf, { now, isComplete, failedSources });
+    }
     const changes = this.#changes(now);
     this.#changedRules.clear();
     return changes;

@@ -5,6 +5,7 @@
 import { replicaLabel } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
 import type { SeriesMetric } from '@starling/telemetry/series/series';
+import { MetricCatalog } from './metric-catalog.js';
 import type { Rule } from './rules.js';
 import { selects } from './selection.js';
 
@@ -20,7 +21,7 @@ export function findRestingSeries(
   if (stored.length === 0) return [];
   const isOfStarling = (name: string): boolean => name.startsWith('starling.');
   // An application that runs, and no longer has the metric, has renamed or dropped it.
-  const running = new Set(present.flatMap(({ name, attributes }) => (isOfStarling(name) ? [] : attributes['service'])));
+  const running = MetricCatalog.of(present).applications;
   const isResting = ({ name, attributes: { service, site, check } }: SeriesMetric): boolean =>
     isOfStarling(name) ? (service ?? site ?? check) !== undefined : service !== undefined && !running.has(service);
   const replica = rule.where?.[replicaLabel]?.[0];

@@ -2,11 +2,12 @@
 import { type NodeStatus, type RuleInfo } from '@starling/contract';
 import { metricId, type MetricDefinition } from '@starling/gossip';
 import { suggestName } from '@starling/runtime';
+import { MetricCatalog } from './metric-catalog.js';
 import { ruleOf } from './overflow.js';
 import { findRestingSeries, type StoredSeriesOf } from './resting-series.js';
 import { mismatchSeparator, type RuleSummaries } from './rules-record.js';
 import { type AttributeFilter, defaultRules, type Rule, type Rules } from './rules.js';
-import { attributeOf, findUnusedPatterns } from './selection.js';
+import { findUnusedPatterns } from './selection.js';
 import type { WatchedSeries, WatchedRule } from './watched-rule.js';
 
 type Match = RuleInfo['matches'][number];
@@ -37,17 +38,15 @@ function describeSeconds(seconds: number): string {
 
 /** Explains why a rule matches none of the machine's metrics, and suggests the most likely correction. */
 export function describeMismatch({ metric: name, where = {} }: Rule, metrics: readonly MetricDefinition[]): string {
-  const named = metrics.filter((metric) => metric.name === name);
-  const [example] = named;
+  const catalog = MetricCatalog.of(metrics);
+  const [example] = catalog.byName.get(name) ?? [];
   if (example !== undefined) {
-    const isKnown = (key: string): boolean =>
-      named.some(({ attributes }) => attributeOf(attributes, key) !== undefined);
-    const unknown = Object.keys(where).find((key) => !isKnown(key));
+    const unknown = Object.keys(where).find((key) => catalog.valuesOf(name, key).size === 0);
     const problem = unknown === undefined ? 'no series is selected' : `there is no attribute ${unknown}`;
     return `${problem}; one series is ${metricId(example)}`;
   }
   if (/[{([]/.test(name)) return '"metric" takes only a name. Select attributes with "where"';
-  const names = new Set(metrics.map((metric) => metric.name));
+  const names = new Set(catalog.byName.keys());
   const twin = [...names].find((other) => stemOf(other) === stemOf(name));
   return `there is no metric ${name}${twin === undefined ? suggestName(name, names) : `; did you mean ${twin}?`}`;
 }
@@ -83,6 +82,12 @@ export function summarizeRules(
   metrics: readonly MetricDefinition[],
   storedSeriesOf: StoredSeriesOf = (): [] => [],
 ): RuleSummaries {
+  const stored = new Map<string, ReturnType<StoredSeriesOf>>();
+  const storedOnce: StoredSeriesOf = (metric) => {
+    const series = stored.get(metric) ?? storedSeriesOf(metric);
+    stored.set(metric, series);
+    return series;
+  };
   const summaries = rules.map(({ name, rule, series, isUnmatched }) => {
     const definition = rule === defaults.get(name) ? '' : describeRule(rule);
     const own = series
@@ -90,7 +95,7 @@ export function summarizeRules(
       .map(({ judgement }) => judgement.metric);
     // Resting series also count before the rule has settled, or the other nodes would report the rule after each restart.
     const mayRest = rule.expectsValues === true && (isUnmatched || own.length === 0);
-    const matched = mayRest ? [...own, ...findRestingSeries(rule, metrics, storedSeriesOf)] : own;
+    const matched = mayRest ? [...own, ...findRestingSeries(rule, metrics, storedOnce)] : own;
     const mismatch = isUnmatched ? describeUnmatched(rule, matched, metrics) : '';
     return { name, definition, series: own.length || matched.length, mismatch };
   });

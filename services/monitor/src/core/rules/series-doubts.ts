@@ -4,6 +4,7 @@
 import { replicaLabel } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
 import { suggestName } from '@starling/runtime';
+import { MetricCatalog } from './metric-catalog.js';
 import type { Rule, Rules } from './rules.js';
 import { attributeOf, findUnusedPatterns } from './selection.js';
 
@@ -18,20 +19,22 @@ const commonPlaceholders: readonly string[] = ['value', 'over', 'metric', 'time'
 export function findSeriesDoubts(rules: Rules, metrics: readonly MetricDefinition[]): Map<string, string[]> {
   const doubtsByRule = new Map<string, string[]>();
   for (const [name, rule] of Object.entries(rules)) {
-    const series = metrics.filter((metric) => metric.name === rule.metric);
-    const doubts = series.length === 0 ? [] : describeUnknownAttributes(rule, series);
+    const catalog = MetricCatalog.of(metrics);
+    const series = catalog.byName.get(rule.metric);
+    const doubts = series === undefined ? [] : describeUnknownAttributes(rule, series, catalog);
     if (doubts.length > 0) doubtsByRule.set(name, doubts);
   }
   return doubtsByRule;
 }
 
 function describeUnknownAttributes(
-  { text, where = {}, except = {} }: Rule,
+  { metric, text, where = {}, except = {} }: Rule,
   series: readonly MetricDefinition[],
+  catalog: MetricCatalog,
 ): string[] {
   const isAttribute = (key: string): boolean =>
     (Object.hasOwn(where, replicaLabel) && attributeOf({ [replicaLabel]: '' }, key) !== undefined) ||
-    series.some(({ attributes }) => attributeOf(attributes, key) !== undefined);
+    catalog.valuesOf(metric, key).size > 0;
   const attributeNames = Object.keys(series[0]?.attributes ?? {}).map((name) => name.replace(/.*\./, ''));
   const doubts: string[] = [];
   // Also match the placeholder syntax of other tools, {{ $value }} and ${value}, in order to warn about it.
@@ -48,7 +51,7 @@ function describeUnknownAttributes(
     // Warn about an unknown attribute only if it looks like a typo, because other machines may really have this
     // attribute.
     if (suggestion !== '') doubts.push(`"except" has no effect, since there is no attribute ${key}${suggestion}`);
-    const values = new Set(series.map(({ attributes }) => attributeOf(attributes, key)?.toLowerCase()));
+    const values = catalog.valuesOf(metric, key);
     for (const pattern of patterns) {
       // An `except` pattern that matches nothing here may be meant for another machine. Warn only if the pattern would
       // match when read as a list, as a regular expression, or in another letter case.
