@@ -236,6 +236,12 @@ const table = {
     text: 'it cannot be measured',
     remedy: 'If the values matter, supply them as custom metrics (docs/detect/custom-metrics.md).',
   },
+  'not-gossiped': {
+    class: 'obstacle',
+    text: 'the gossip has no room for these series',
+    remedy:
+      "Rules and the machine's own `/metrics` have these series. `/metrics/network` lacks them (docs/detect/custom-metrics.md).",
+  },
   'app-metrics-label': {
     class: 'obstacle',
     text: 'starling.metrics is not understood',
@@ -262,6 +268,12 @@ const table = {
     class: 'accepted',
     text: 'the page lacks a metric that starling.metrics names',
     remedy: 'Check the name in `starling.metrics`. Some programs create a metric only with its first event.',
+  },
+  'replica-sum': {
+    class: 'accepted',
+    text: 'the rule evaluates each replica, and not their sum',
+    remedy:
+      'Make sure that the threshold fits one replica (docs/alert/rules.md). Up to release 0.9.0, a rule saw the replicas of a machine together.',
   },
   'not-expected': {
     class: 'accepted',

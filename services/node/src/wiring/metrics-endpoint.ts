@@ -88,7 +88,9 @@ export class MetricsEndpoint {
           contentType: registry.contentType,
           metrics: async () => {
             const own = await registry.metrics();
-            return own + machineExposition(this.#view, this.#freshSelf(), this.#machineOptions());
+            const readings = this.#started?.measuring.sampler.lastReadings ?? [];
+            const userSeries = readings.flatMap(({ original }) => original ?? []);
+            return own + machineExposition(this.#view, this.#freshSelf(), this.#machineOptions(), userSeries);
           },
         },
         ready: () =>
@@ -167,7 +169,15 @@ export class MetricsEndpoint {
       findings,
       isTelemetryOnly: this.#base.settings.isTelemetryOnly,
       nameOf: (id) => this.#view.node(id, noMetrics)?.name,
-      reservedNames: new Set(this.metrics.registry.getMetricsAsArray().map(({ name }) => name)),
+      reservedNames: seriesNamesOf(this.metrics.registry),
     };
   }
+}
+
+/** Returns the names of the families, and of the series of their histograms. */
+function seriesNamesOf(registry: Metrics['registry']): ReadonlySet<string> {
+  const suffixesOf = (type: string): string[] => (type === 'histogram' ? ['', '_bucket', '_sum', '_count'] : ['']);
+  return new Set(
+    registry.getMetricsAsArray().flatMap(({ name, type }) => suffixesOf(String(type)).map((suffix) => name + suffix)),
+  );
 }

@@ -13,13 +13,20 @@ const series = (text: string, ...selected: string[]) =>
 describe('parsePrometheusText', () => {
   it('accepts a line with only a name and a number', () => {
     expect(parse('backup_age_seconds 12\n')).toEqual([
-      { name: 'backup_age_seconds', labels: {}, type: 'gauge', value: 12, line: 1 },
+      {
+        name: 'backup_age_seconds',
+        labels: {},
+        type: 'gauge',
+        family: { name: 'backup_age_seconds', type: 'untyped' },
+        value: 12,
+        line: 1,
+      },
     ]);
   });
 
-  it('reads labels with escapes, and ignores time stamps', () => {
+  it('reads labels with escapes, and the timestamp', () => {
     const [result] = parse('a{path="C:\\\\x",text="say \\"}\\"\\n",} +1.5e3 1700000000000\n');
-    expect(result).toMatchObject({ labels: { path: 'C:\\x', text: 'say "}"\n' }, value: 1_500 });
+    expect(result).toMatchObject({ labels: { path: 'C:\\x', text: 'say "}"\n' }, value: 1_500, timestamp: 1.7e12 });
   });
 
   it('recognizes counters by their type, or by their name', () => {
@@ -30,24 +37,36 @@ describe('parsePrometheusText', () => {
     ]);
   });
 
-  it('returns the sum and the count of histograms and summaries, as counters', () => {
+  it('returns all series of histograms and summaries', () => {
     const text =
       '# HELP t Time\n# TYPE t histogram\nt_bucket{le="1"} 1\nt_bucket{le="+Inf"} 2\nt_sum 3\nt_count 2\n' +
       '# TYPE s summary\ns{quantile="0.5"} 1\ns_sum 9\ns_count 4\n';
     const expected = [
+      ['t_bucket', 'counter', 1],
+      ['t_bucket', 'counter', 2],
       ['t_sum', 'counter', 3],
       ['t_count', 'counter', 2],
+      ['s', 'gauge', 1],
       ['s_sum', 'counter', 9],
       ['s_count', 'counter', 4],
     ];
     expect(series(text)).toEqual(expected);
-    expect(series(text, 't', 's_count')).toEqual([...expected.slice(0, 2), ...expected.slice(3)]);
+    expect(series(text, 't', 's_count')).toEqual([...expected.slice(0, 4), ...expected.slice(6)]);
+  });
+
+  it('rejects a bucket or a quantile without its bound', () => {
+    expect(series('# TYPE t histogram\nt_bucket{le="x"} 1\nt 1\n# TYPE s summary\ns 1\n')).toEqual([
+      'a bucket needs a number in the label le',
+      'the series of a histogram must end with _bucket, _sum or _count',
+      'a quantile needs a number in the label quantile',
+    ]);
   });
 
   it.each([
     ['    # TYPE a gauge\n\ta 12  ', { name: 'a', value: 12 }],
     ['a { b = "1" , } 2', { labels: { b: '1' }, value: 2 }],
     ['a{} 2 0', { labels: {}, value: 2 }],
+    ['a{b="\\x"} 1', { labels: { b: '\\x' } }],
     ['a nan', { value: Number.NaN }],
     ['a -infinity', { value: -Infinity }],
     ['{"my.metric", "my.label"="x"} 3', { name: 'my.metric', labels: { 'my.label': 'x' }, value: 3 }],
@@ -98,7 +117,7 @@ describe('parsePrometheusText', () => {
     ['a', 'the value is missing'],
     ['a{b="c"} ', 'the value is missing'],
     ['a 12,5', 'comma'],
-    ['a 1 234', 'a number'],
+    ['a 1 kg', 'a number'],
     ['a 1 2 3', 'a number'],
     ['a 0x10', 'a number'],
     ['a{b="c" 1', 'a number'],
@@ -107,7 +126,6 @@ describe('parsePrometheusText', () => {
     ['1a 1', 'name of a metric'],
     ['a{b=c} 1', 'label'],
     ['a{b="c",b="d"} 1', 'label'],
-    ['a{b="\\x"} 1', 'label'],
     ['a\0 \x001\0', 'UTF-8'],
     [`a{b="${'x'.repeat(20_000)}"} 1`, 'longer than'],
     ['# TYPE good banana', 'TYPE'],

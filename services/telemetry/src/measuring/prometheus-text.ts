@@ -1,6 +1,13 @@
 /** Parses the Prometheus text format, with the quoted names of Prometheus 3 and the additions of OpenMetrics, as a stream. */
 import { isUtf8 } from 'node:buffer';
 
+/** The lines TYPE and HELP under which version 0.0.4 of the text format has a series. */
+export interface PrometheusFamily {
+  readonly name: string;
+  readonly type: 'counter' | 'gauge' | 'histogram' | 'summary' | 'untyped';
+  readonly help: string | undefined;
+}
+
 export interface PrometheusSeries {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -9,6 +16,11 @@ export interface PrometheusSeries {
   readonly value: number;
   /** True if the page declares the gauge as `untyped`, so that it may be a counter. */
   readonly isUntyped?: true;
+  readonly family: PrometheusFamily;
+  /** Set if the series only adds a detail to a counter, or to a sum and a count. */
+  readonly detail?: 'bucket' | 'quantile' | 'creation';
+  /** As written: in seconds if the text is OpenMetrics, and otherwise in milliseconds. */
+  readonly timestamp?: number;
   /** From 1. */
   readonly line: number;
 }
@@ -24,38 +36,48 @@ export type ParsedLine = PrometheusSeries | LineError | null;
 const maxLineLength = 16_384;
 /** Bounds the memory for a text that consists of TYPE lines. */
 const maxFamilies = 20_000;
+const maxHelpCharacters = 1_000_000;
 const minUnixSeconds = 1e9;
 const types = ['counter', 'gauge', 'histogram', 'summary', 'untyped'] as const;
-type FamilyType = (typeof types)[number];
-const openMetricsTypes: ReadonlyMap<string, FamilyType> = new Map([
-  ['unknown', 'untyped'],
-  ['info', 'gauge'],
-  ['stateset', 'gauge'],
-  ['gaugehistogram', 'histogram'],
+const openMetricsTypes = ['info', 'stateset', 'gaugehistogram'] as const;
+type DeclaredType = (typeof types)[number] | (typeof openMetricsTypes)[number];
+/** The series `x_sum` belongs to the histogram or summary `x`, and so on. */
+const typesBySuffix: ReadonlyMap<string, readonly DeclaredType[]> = new Map([
+  ['_total', ['counter']],
+  ['_sum', ['histogram', 'summary']],
+  ['_count', ['histogram', 'summary']],
+  ['_bucket', ['histogram', 'gaugehistogram']],
+  ['_gsum', ['gaugehistogram']],
+  ['_gcount', ['gaugehistogram']],
+  ['_info', ['info']],
 ]);
 
-const quoted = String.raw`"((?:[^"\\]|\\["\\n])*)"`;
+const quoted = String.raw`"((?:[^"\\]|\\[^])*)"`;
 /** The name, or the opening brace and the quoted name. */
 const sampleStart = new RegExp(String.raw`^(?:([a-zA-Z_:][\w:]*)|\{[ \t]*${quoted}[ \t]*(?:,|(?=\})))`);
-const typeLine = new RegExp(String.raw`^#[ \t]*TYPE[ \t]+(?:([a-zA-Z_:][\w:]*)|${quoted})(?:[ \t]+(.*))?$`);
+const metadataLine = new RegExp(
+  String.raw`^#[ \t]*(TYPE|HELP)[ \t]+(?:([a-zA-Z_:][\w:]*)|${quoted})(?:[ \t]+(.*))?$`,
+  's',
+);
 const labelPair = new RegExp(
   String.raw`[ \t]*(?:([a-zA-Z_]\w*)|${quoted})[ \t]*=[ \t]*${quoted}[ \t]*(?:,|(?=\}))`,
   'y',
 );
 const labelsEnd = /[ \t]*\}/y;
 const decimal = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/;
-/** In milliseconds, or in seconds as OpenMetrics has it. Three digits are more likely the rest of a value, as in `1 234`. */
-const timestamp = /^(?!\d{3}(?:\.|$))-?\d+(?:\.\d+)?(?:e\+?\d+)?$/;
 const notUtf8 = 'the line is not valid UTF-8';
 const formOfSample = 'the line must be a name, optional labels in braces, and a number';
 
-/**
- * Yields one result for each line. Of a histogram or summary, only the sum and the count are series, which are counters.
- * `isSelected` receives the name of a series, or of its histogram or summary.
- */
+/** Yields one result for each line. `isSelected` receives the name of a series, or the name in its TYPE line. */
 export class PrometheusParser {
+  /** True after the line `# EOF`. */
+  isOpenMetrics = false;
   readonly #isSelected: (name: string) => boolean;
-  readonly #families = new Map<string, FamilyType>();
+  readonly #types = new Map<string, DeclaredType>();
+  readonly #helps = new Map<string, string>();
+  #helpCharacters = 0;
+  /** The family of the previous series, which the next series mostly shares. */
+  #family: PrometheusFamily | undefined;
   readonly #declaredUntyped = new Set<string>();
   /** The start of a line whose end has not arrived, with one character for each byte. */
   #rest = '';
@@ -109,48 +131,75 @@ export class PrometheusParser {
     const [start, plainName, quotedName] = sampleStart.exec(text) ?? [];
     if (start === undefined) return 'the line does not start with the name of a metric';
     const given = plainName ?? unescape(quotedName ?? '');
-    const family = familyOf(given, this.#families);
-    if (!this.#isSelected(given) && !this.#isSelected(family.name)) return null;
+    const declared = declarationOf(given, this.#types);
+    if (!this.#isSelected(given) && !this.#isSelected(declared.name)) return null;
     if (isCut) return `the line is longer than ${maxLineLength} bytes`;
     if (!isUtf8(bytes)) return notUtf8;
     const sample = parseSample(text.slice(start.length), plainName === undefined);
     if (typeof sample === 'string') return sample;
     const name = copyOf(given);
-    if (family.type === 'untyped' && this.#families.size < maxFamilies) this.#families.set(name, 'untyped');
-    const type = seriesType(name, family);
-    return type === null ? null : this.#seriesOf({ name, type, ...sample });
+    if (declared.type === 'untyped' && this.#types.size < maxFamilies) this.#types.set(name, 'untyped');
+    return this.#seriesOf(name, declared, sample);
   }
 
-  #seriesOf(series: Omit<PrometheusSeries, 'line'>): Omit<PrometheusSeries, 'line'> | null {
-    if (this.#isCreationTime(series.name, series.value)) return null;
-    return series.type === 'gauge' && this.#declaredUntyped.has(series.name) ? { ...series, isUntyped: true } : series;
+  #seriesOf(name: string, declared: Declaration, sample: Sample): Omit<PrometheusSeries, 'line'> | string {
+    const detail = this.#isCreationTime(name, sample.value) ? 'creation' : detailOf(name, declared);
+    const label = detail === 'bucket' ? 'le' : detail === 'quantile' ? 'quantile' : null;
+    if (label !== null && parseValue(sample.labels[label] ?? '') === undefined)
+      return `a ${detail} needs a number in the label ${label}`;
+    if (declared.type === 'histogram' && name === declared.name)
+      return 'the series of a histogram must end with _bucket, _sum or _count';
+    const type = seriesTypeOf(name, declared);
+    const isUntyped = type === 'gauge' && this.#declaredUntyped.has(name);
+    const family = this.#familyOf(name, declared);
+    return { name, type, family, ...sample, ...(detail && { detail }), ...(isUntyped && { isUntyped }) };
+  }
+
+  /** Version 0.0.4 has families only for histograms and summaries, and lacks the types of OpenMetrics. */
+  #familyOf(seriesName: string, declared: Declaration): PrometheusFamily {
+    const type = types.find((known) => known === declared.type) ?? 'gauge';
+    const name = type === 'histogram' || type === 'summary' ? declared.name : seriesName;
+    if (this.#family?.name !== name || this.#family.type !== type)
+      this.#family = { name: copyOf(name), type, help: this.#helps.get(declared.name) };
+    return this.#family;
   }
 
   /** Client libraries add `x_created`, the Unix time at which the counter, histogram or summary `x` began. */
   #isCreationTime(name: string, value: number): boolean {
     const parent = name.replace(/_created$/, '');
     if (parent === name || value < minUnixSeconds) return false;
-    const type = this.#families.get(`${parent}_total`) ?? this.#families.get(parent);
+    const type = this.#types.get(`${parent}_total`) ?? this.#types.get(parent);
     return type === 'counter' || type === 'histogram' || type === 'summary';
   }
 
   #parseComment(text: string): string | null {
-    const [, plainName, quotedName, typeName = ''] = typeLine.exec(text) ?? [];
+    this.isOpenMetrics ||= text === '# EOF';
+    const [, keyword, plainName, quotedName, rest = ''] = metadataLine.exec(text) ?? [];
     const name = plainName ?? (quotedName === undefined ? undefined : unescape(quotedName));
-    if (name === undefined || !['', '_sum', '_count', '_bucket'].some((suffix) => this.#isSelected(name + suffix)))
+    if (name === undefined || !['', ...typesBySuffix.keys()].some((suffix) => this.#isSelected(name + suffix)))
       return null;
-    const given = typeName.toLowerCase();
-    const type = types.find((known) => known === given) ?? openMetricsTypes.get(given);
+    if (keyword === 'HELP') {
+      this.#describe(name, rest);
+      return null;
+    }
+    const given = rest.toLowerCase().replace(/^unknown$/, 'untyped');
+    const type = [...types, ...openMetricsTypes].find((known) => known === given);
     if (type === undefined) return `a TYPE must be one of ${types.join(', ')}`;
     // A script that loops over its disks repeats the line.
-    if ((this.#families.get(name) ?? type) !== type) return 'a TYPE must come once, before the values';
+    if ((this.#types.get(name) ?? type) !== type) return 'a TYPE must come once, before the values';
     this.#declare(copyOf(name), type);
     return null;
   }
 
-  #declare(name: string, type: FamilyType): void {
-    if (this.#families.size >= maxFamilies) return;
-    this.#families.set(name, type);
+  #describe(name: string, help: string): void {
+    if (help === '' || this.#helps.has(name) || this.#helps.size >= maxFamilies) return;
+    this.#helpCharacters += name.length + help.length;
+    if (this.#helpCharacters <= maxHelpCharacters) this.#helps.set(copyOf(name), copyOf(unescape(help)));
+  }
+
+  #declare(name: string, type: DeclaredType): void {
+    if (this.#types.size >= maxFamilies) return;
+    this.#types.set(name, type);
     if (type === 'untyped') this.#declaredUntyped.add(name);
   }
 }
@@ -167,24 +216,28 @@ function copyOf(text: string): string {
   return Buffer.from(text).toString();
 }
 
+/** As in Prometheus, a backslash before any other character stays. */
 function unescape(text: string): string {
-  return text.replace(/\\(.)/g, (_, escaped: string) => (escaped === 'n' ? '\n' : escaped));
+  return text.replace(/\\(["\\n])/g, (_, escaped: string) => (escaped === 'n' ? '\n' : escaped));
 }
 
+type Sample = Pick<PrometheusSeries, 'labels' | 'value' | 'timestamp'>;
+
 /** Parses what follows the name. `isInBraces`: the name was the first item in the braces. */
-function parseSample(text: string, isInBraces: boolean): Pick<PrometheusSeries, 'labels' | 'value'> | string {
+function parseSample(text: string, isInBraces: boolean): Sample | string {
   const start = isInBraces ? 0 : /^[ \t]*\{/.exec(text)?.[0].length;
   if (text === '') return 'the value is missing';
   if (start === undefined ? !/^\s/.test(text) : !text.includes('}')) return formOfSample;
   const { labels, end } = start === undefined ? { labels: {}, end: 0 } : parseLabels(text, start);
   if (labels === null) return 'a label is invalid or appears twice; the form is name="text"';
   // An exemplar or a comment may follow.
-  const [valueText = '', ...rest] = (text.slice(end).split('#', 1)[0] ?? '').trim().split(/[ \t]+/);
+  const [valueText = '', timestampText, ...rest] = (text.slice(end).split('#', 1)[0] ?? '').trim().split(/[ \t]+/);
   if (valueText === '') return 'the value is missing';
   if (/^[+-]?\d+,\d+$/.test(valueText)) return 'the value has a comma; write a number such as 1234.5';
   const value = parseValue(valueText);
-  const hasValidEnd = rest.length <= 1 && rest.every((word) => timestamp.test(word));
-  return value === undefined || !hasValidEnd ? formOfSample : { labels, value };
+  if (value === undefined || rest.length > 0) return formOfSample;
+  if (timestampText === undefined) return { labels, value };
+  return decimal.test(timestampText) ? { labels, value, timestamp: Number(timestampText) } : formOfSample;
 }
 
 function parseValue(text: string): number | undefined {
@@ -212,23 +265,26 @@ function parseLabels(
   return { labels: Object.fromEntries([...labels].filter(([, value]) => value !== '')), end: labelsEnd.lastIndex };
 }
 
-interface Family {
+/** What a TYPE line says. */
+interface Declaration {
   readonly name: string;
-  readonly type: FamilyType;
+  readonly type: DeclaredType;
 }
 
-/** The series `x_sum`, `x_count` and `x_bucket` belong to the histogram or summary `x`, and `x_total` to the counter `x`. */
-function familyOf(name: string, families: ReadonlyMap<string, FamilyType>): Family {
-  const parent = name.replace(/_(?:sum|count|bucket|total)$/, '');
-  const parentType = families.get(parent);
-  const parentTypes: readonly FamilyType[] = name.endsWith('_total') ? ['counter'] : ['histogram', 'summary'];
-  const isPart = parent !== name && parentType !== undefined && parentTypes.includes(parentType);
-  return isPart ? { name: parent, type: parentType } : { name, type: families.get(name) ?? 'untyped' };
+function declarationOf(name: string, declaredTypes: ReadonlyMap<string, DeclaredType>): Declaration {
+  const suffixStart = Math.max(0, name.lastIndexOf('_'));
+  const parent = name.slice(0, suffixStart);
+  const parentType = declaredTypes.get(parent);
+  const isPart = parentType !== undefined && typesBySuffix.get(name.slice(suffixStart))?.includes(parentType) === true;
+  return isPart ? { name: parent, type: parentType } : { name, type: declaredTypes.get(name) ?? 'untyped' };
 }
 
-/** Null for buckets and quantiles. */
-function seriesType(name: string, family: Family): PrometheusSeries['type'] | null {
-  if (family.type === 'histogram' || family.type === 'summary')
-    return name !== family.name && !name.endsWith('_bucket') ? 'counter' : null;
-  return family.type === 'counter' || (family.type === 'untyped' && name.endsWith('_total')) ? 'counter' : 'gauge';
+function detailOf(name: string, declared: Declaration): PrometheusSeries['detail'] {
+  if (name === `${declared.name}_bucket`) return 'bucket';
+  return declared.type === 'summary' && name === declared.name ? 'quantile' : undefined;
+}
+
+function seriesTypeOf(name: string, declared: Declaration): PrometheusSeries['type'] {
+  if (declared.type === 'histogram' || declared.type === 'summary') return name === declared.name ? 'gauge' : 'counter';
+  return declared.type === 'counter' || (declared.type === 'untyped' && name.endsWith('_total')) ? 'counter' : 'gauge';
 }

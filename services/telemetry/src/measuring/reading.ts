@@ -1,14 +1,17 @@
 /** What a collector returns: definition and value together, so that devices may come and go. */
 import type { Reading } from '../feature/feature.js';
 import type { MetricDefinition } from '@starling/gossip';
+import type { PrometheusSeries } from './prometheus-text.js';
+
+/** Only the metrics that Starling itself measures have such names. */
+export const reservedName = /^(?:starling|system|hw|container|process|nodejs)\./;
 
 /**
  * A reading before it is known whether this machine has the metric. `value` is null if there is none yet, and undefined
  * if it cannot be read.
  */
-export interface Measurement extends Omit<Reading, 'value'> {
+export interface Measurement extends Omit<RankedReading, 'value'> {
   readonly value: number | null | undefined;
-  readonly rank?: Rank;
   /** True if the source declares the gauge as `untyped`. */
   readonly isUntyped?: true | undefined;
 }
@@ -23,7 +26,18 @@ export type Rank = 'machine' | 'user' | 'detail' | 'job' | 'local' | 'applicatio
 export interface RankedReading extends Reading {
   /** By default `machine`. */
   readonly rank?: Rank;
+  /** The series of a text file or exporter as it was read, for the node's own `/metrics`. */
+  readonly original?: OriginalSeries | undefined;
+  /** Why the series is not published even if the descriptor has room. */
+  readonly obstacle?: Obstacle | undefined;
 }
+
+export interface OriginalSeries extends Pick<PrometheusSeries, 'name' | 'labels' | 'type' | 'family' | 'value'> {
+  readonly timestampMs?: number;
+}
+
+/** `detail`: a bucket or a creation time. `value`: a sample cannot hold the present value. */
+export type Obstacle = 'detail' | 'value';
 
 /** For a mount or sensor that exists but cannot be measured. Without its series, a condition would end as if it were gone. */
 export function unmeasurable(metric: MetricDefinition, reason?: string): Measurement {

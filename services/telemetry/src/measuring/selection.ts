@@ -1,6 +1,7 @@
 /** Selects the series that a node publishes. Rules see all of them, but a descriptor has room for few. */
 import { type Descriptor, descriptorError, limits, metricError, metricId } from '@starling/gossip';
-import { gauge, type Rank, type RankedReading, rounding } from './reading.js';
+import { describeUngossiped, type Omission } from './ungossiped.js';
+import { gauge, type Obstacle, type Rank, type RankedReading, rounding } from './reading.js';
 import { droppedUserSeries } from './user-metrics.js';
 
 export interface Selection {
@@ -17,6 +18,10 @@ type Identity = Pick<Descriptor, 'name' | 'version' | 'labels'>;
 const maxUserSeries = 64;
 /** Published only while something is left out. */
 const omittedSeries = gauge('starling.series.omitted', '{series}', rounding.whole);
+const obstacleTexts: Readonly<Record<Obstacle, string>> = {
+  detail: 'it is a bucket or a creation time',
+  value: 'its value is NaN, infinite, too large or too close to zero',
+};
 const ranks: readonly Rank[] = ['machine', 'user', 'detail', 'job'];
 
 export function selectSeries(
@@ -28,7 +33,11 @@ export function selectSeries(
   const fastIds = new Set(fast.map(({ metric }) => metricId(metric)));
   const all = [...new Map([...fast, ...slow].map((reading) => [metricId(reading.metric), reading])).values()];
   const [urgent, others] = partition(all, ({ metric }) => idsWithCondition.includes(metricId(metric)));
-  const ordered = [...urgent, ...ranks.flatMap((wanted) => others.filter(({ rank = 'machine' }) => rank === wanted))];
+  const ordered = [
+    ...urgent,
+    ...ranks.flatMap((wanted) => others.filter(({ rank = 'machine' }) => rank === wanted)),
+    ...others.filter(({ rank, obstacle }) => rank === 'local' && obstacle === 'detail'),
+  ];
   const counter = { metric: omittedSeries, value: 0 };
   const positions = new Map([...all, counter].map((reading, i) => [reading, i]));
   /** In the order of the readings, so that a new condition alone does not change the descriptor. */
@@ -42,23 +51,21 @@ export function selectSeries(
   const complete = fit(ordered, fastIds, describe);
   const { descriptor, omitted } =
     complete.omitted.size === 0 ? complete : fit([counter, ...ordered], fastIds, describe);
+  const dropped = [...omitted.values()].filter(({ rank, cause }) => rank === 'user' || cause === 'detail');
   const counts = new Map([
-    [omittedSeries, omitted.size],
-    [droppedUserSeries, ordered.filter(({ metric, rank }) => rank === 'user' && omitted.has(metricId(metric))).length],
+    [omittedSeries, { value: omitted.size }],
+    [droppedUserSeries, { value: dropped.length, facts: describeUngossiped(dropped) }],
   ]);
+  const withCounts: Selection['withCounts'] = (given) =>
+    [...given, counter].map((reading) => {
+      const count = counts.get(reading.metric);
+      return count === undefined ? reading : { ...reading, ...count };
+    });
   return {
     descriptor,
-    withCounts: countAdderOf(counts),
-    omitted: Object.fromEntries(omitted),
+    withCounts: omitted.size === 0 ? (given): typeof given => given : withCounts,
+    omitted: Object.fromEntries([...omitted].map(([id, { reason }]) => [id, reason])),
   };
-}
-
-function countAdderOf(counts: ReadonlyMap<RankedReading['metric'], number>): Selection['withCounts'] {
-  if (counts.get(omittedSeries) === 0) return (slow) => slow;
-  return (slow) =>
-    [...slow, { metric: omittedSeries, value: 0 }].map((reading) =>
-      counts.has(reading.metric) ? { ...reading, value: counts.get(reading.metric) } : reading,
-    );
 }
 
 /** Returns everything on which the descriptor depends. Comparing this list is much cheaper than selecting again. */
@@ -69,8 +76,8 @@ export function selectionKeyOf(
   idsWithCondition: readonly string[],
 ): unknown[] {
   const key: unknown[] = [JSON.stringify([identity, idsWithCondition]), fast.length];
-  for (const { metric, rank } of [...fast, ...slow])
-    key.push(metricId(metric), metric.unit, metric.type, metric.exponent, rank);
+  for (const { metric, rank, obstacle } of [...fast, ...slow])
+    key.push(metricId(metric), metric.unit, metric.type, metric.exponent, rank, obstacle);
   return key;
 }
 
@@ -79,20 +86,24 @@ function fit(
   readings: readonly RankedReading[],
   fastIds: ReadonlySet<string>,
   describe: (kept: readonly RankedReading[]) => Descriptor,
-): { readonly descriptor: Descriptor; readonly omitted: ReadonlyMap<string, string> } {
-  const omitted = new Map<string, string>();
+): { readonly descriptor: Descriptor; readonly omitted: ReadonlyMap<string, Omission> } {
+  const omitted = new Map<string, Omission>();
+  const omit = ({ metric, rank }: RankedReading, cause: Omission['cause'], reason: string): void =>
+    void omitted.set(metricId(metric), { name: metric.name, rank, cause, reason });
   const candidates: RankedReading[] = [];
   const counts = { fast: 0, slow: 0, user: 0 };
   for (const reading of readings) {
     const id = metricId(reading.metric);
     const group = fastIds.has(id) ? 'fast' : 'slow';
     const isOfUser = reading.rank === 'user';
-    if (counts[group] === limits.maxMetrics) omitted.set(id, `there are more than ${limits.maxMetrics} metrics`);
+    if (reading.obstacle !== undefined) omit(reading, reading.obstacle, obstacleTexts[reading.obstacle]);
+    else if (counts[group] === limits.maxMetrics)
+      omit(reading, 'room', `there are more than ${limits.maxMetrics} metrics`);
     else if (isOfUser && counts.user === maxUserSeries)
-      omitted.set(id, `there are more than ${maxUserSeries} series from text files and exporters`);
+      omit(reading, 'room', `there are more than ${maxUserSeries} series from text files and exporters`);
     else {
       const error = metricError(reading.metric);
-      if (error !== null) omitted.set(id, error);
+      if (error !== null) omit(reading, 'name', error);
     }
     if (omitted.has(id)) continue;
     candidates.push(reading);
@@ -108,7 +119,7 @@ function fit(
     if (errorOf(count) === null) fitting = count;
     else tooMany = count;
   }
-  for (const { metric } of candidates.slice(fitting)) omitted.set(metricId(metric), error);
+  for (const reading of candidates.slice(fitting)) omit(reading, 'room', error);
   return { descriptor: describe(candidates.slice(0, fitting)), omitted };
 }
 

@@ -206,11 +206,57 @@ describe('text files', () => {
     expect(lines).toEqual(['is empty', 'comma', 'can be read again'].map((text) => expect.stringContaining(text)));
   });
 
-  it('give 10,000 series to the rules, and fail beyond that', async () => {
-    machine.write('a.prom', Array.from({ length: 10_001 }, (_, i) => `queue{i="${i}"} ${i}\n`).join(''));
+  it('have a sample only within five minutes of its timestamp, and the newest of several samples', async () => {
+    const nowMs = Date.now();
+    machine.write('a.prom', `a 2 ${nowMs}\na 1 ${nowMs - 60_000}\nold 1 1700000000000\n`);
+    machine.write('b.prom', `b 3 ${nowMs / 1_000}\n# EOF\n`);
+    machine.write('c.prom', 'c 1 234\n');
+    machine.write('d.prom', 'd 1 1e30\n');
     const files = open();
-    expect(Object.keys(await files.values())).toHaveLength(10_000);
-    expect(files.reasons()).toEqual(['line 10001: only the first 10000 series are read']);
+    expect(await files.values()).toStrictEqual({ a: 2, old: undefined, b: 3, c: undefined });
+    expect(files.reasons()).toEqual([
+      'line 3: the timestamp after the value means 2023-11-14T22:13:20.000Z, which is more than 5 minutes from now; remove it',
+      undefined,
+      expect.stringContaining('means 1970-01-01'),
+      'line 1: the timestamp after the value is no date',
+    ]);
+  });
+});
+
+describe('the budget of series', () => {
+  const queues = (name: string, count: number) =>
+    Array.from({ length: count }, (_, i) => `${name}{i="${i}"} ${i}\n`).join('');
+
+  it('may be taken by one file', async () => {
+    machine.write('a.prom', queues('a', 20_001));
+    const files = open();
+    expect(Object.keys(await files.values())).toHaveLength(20_000);
+    expect(files.reasons()).toEqual([expect.stringMatching(/^line 20001: .* together may have 20,000 series/)]);
+  });
+
+  it('goes to jobs first, and no file is opened once it is spent', async () => {
+    machine.write('a.prom', queues('a', 19_998));
+    machine.write('b.prom', queues('b', 2));
+    for (const name of ['c', 'd', 'e']) machine.write(`${name}.prom`, queues(name, 2));
+    machine.write('starling-job-backup.prom', 'starling_job_exit_code{job_name="backup"} 1\n');
+    const reader = readerAt();
+    const openFile = vi.spyOn(reader.host, 'openFile');
+    const limits = { waitMs: 60_000, deadlineMs: 60_000 };
+    const collect = userMetricCollector({ directory: machine.root, exporters: [], selected: [] }, reader, limits);
+    const { measurements, reports } = await collect(new AbortController().signal);
+    expect(measurements[0]).toMatchObject({ metric: { name: 'starling_job_exit_code' }, value: 1 });
+    expect(openFile).toHaveBeenCalledTimes(3);
+    expect(reports.map(({ reason }) => reason)).toEqual([
+      undefined,
+      undefined,
+      expect.stringContaining('only the first 1 series are read'),
+      expect.stringMatching(/^c.prom and 2 more are not read: /),
+    ]);
+
+    machine.remove('a.prom');
+    const later = await collect(new AbortController().signal);
+    expect(later.measurements.filter(({ rank }) => rank === 'user')).toHaveLength(8);
+    expect(later.reports.filter(({ state }) => state !== 'ok')).toEqual([]);
   });
 });
 
@@ -316,7 +362,9 @@ describe('exporters', () => {
         attempt.abort();
       };
       spy.mockImplementation((...request) => realFetch(...request).finally(() => void abortLater()));
-      const [{ status }] = await Promise.allSettled([readExporter(url, () => true, attempt.signal)]);
+      const [{ status }] = await Promise.allSettled([
+        readExporter(url, () => true, { series: 5_000, seriesCharacters: 5_000 }, attempt.signal),
+      ]);
       statuses.add(status);
     }
     expect(statuses).toContain('rejected');

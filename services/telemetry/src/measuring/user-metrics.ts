@@ -1,17 +1,26 @@
 /** Metrics that users add: from text files, and from exporters on this machine. */
+import { formatCount, maxTimeMs } from '@starling/contract';
 import { join } from 'node:path';
 import type { Machine } from '../machine/machine.js';
 import { setImmediate } from 'node:timers/promises';
 import { jobMetrics, openRunMetric } from './job-runs.js';
-import { type MetricDefinition, metricId } from '@starling/gossip';
+import { chooseExponent, fitsSample, type MetricDefinition, metricId } from '@starling/gossip';
 import { NewCounters } from './new-counters.js';
 import type { PrometheusSeries } from './prometheus-text.js';
-import { gauge, type Measurement, type Rank, rounding } from './reading.js';
+import {
+  gauge,
+  type Measurement,
+  type Obstacle,
+  type OriginalSeries,
+  type Rank,
+  reservedName,
+  rounding,
+} from './reading.js';
 import { ScrapeSelection } from './scrape-selection.js';
 import { sourceId } from './source-states.js';
 import { type Outcome, Poller, type SourceReport, type TimeLimits } from './source.js';
 import { UntypedCounters } from './untyped-counters.js';
-import { type MetricsText, metricsFileReader, readExporter } from './user-sources.js';
+import { type MetricsText, metricsFileReader, readExporter, type SeriesBudget } from './user-sources.js';
 
 export interface UserMetricSources {
   /** Every *.prom in this directory is read; null for none. */
@@ -33,12 +42,15 @@ export const droppedUserSeries = gauge('starling.user_series.dropped', '{series}
 /** The deadline is the default of Prometheus. */
 const sourceLimits: TimeLimits = { waitMs: 1_500, deadlineMs: 10_000 };
 const maxFiles = 256;
-/** Maximum number of series of all sources together. Rules see all of these series. */
-const maxSeries = 20_000;
+/** What all files and exporters may have together. Rules and the node's own `/metrics` have all of these series. */
+const wholeBudget: SeriesBudget = { series: 20_000, seriesCharacters: 8_000_000 };
+const budgetText = `all files and exporters together may have ${formatCount(wholeBudget.series)} series and ${wholeBudget.seriesCharacters / 1e6} MB of names`;
+/** As in Prometheus, a sample is the present value of its series for this long after its timestamp. */
+const lookbackMs = 5 * 60_000;
+/** `starling job` names its files so. */
+const jobFilePrefix = 'starling-job-';
 /** A file that hangs holds one of the four threads of Node.js. */
 const maxWaitingFiles = 2;
-/** Quoted names may have dots, like the names of the machine's metrics. */
-export const reservedName = /^(?:starling|system|hw|container|process|nodejs)\./;
 
 interface Source {
   readonly kind: 'directory' | 'file' | 'exporter';
@@ -53,7 +65,35 @@ interface Source {
 /** By the id of the metric. */
 type Series = ReadonlyMap<string, Measurement>;
 
-/** The returned function reads all sources; `closing` cancels its requests. */
+/** What one round has left of the budget. A source is read only as far as the rest allows, which bounds the memory. */
+class Budget {
+  rest: SeriesBudget = wholeBudget;
+
+  get isSpent(): boolean {
+    return this.rest.series <= 0 || this.rest.seriesCharacters <= 0;
+  }
+
+  take({ size }: MetricsText): void {
+    const { series, seriesCharacters } = this.rest;
+    this.rest = { series: series - size.series, seriesCharacters: seriesCharacters - size.seriesCharacters };
+  }
+}
+
+type SourceReader = (budget: Budget, closing: AbortSignal) => Promise<readonly Source[]>;
+
+/** The state of one round of reading. */
+interface Round {
+  readonly wallMs: number;
+  /** The name of the source of each series so far. */
+  readonly owners: Map<string, string>;
+  /** The number of series that were read, and of the series that failed sources keep from earlier rounds. */
+  readonly counts: { read: number; kept: number };
+}
+
+/**
+ * The returned function reads the files of jobs, then the other files, and then the exporters. `closing` cancels its
+ * requests.
+ */
 export function userMetricCollector(
   { directory, exporters, selected }: UserMetricSources,
   machine: Machine,
@@ -69,12 +109,14 @@ export function userMetricCollector(
   let previous: ReadonlyMap<string, Series> = new Map();
   return async (closing) => {
     if (directory === null && exporters.length === 0) return { measurements: [], reports: [] };
-    const sources = (await Promise.all(readers.map((read) => read(closing)))).flat();
-    const owners = new Map<string, string>();
+    const budget = new Budget();
+    const sources: Source[] = [];
+    for (const read of readers) sources.push(...(await read(budget, closing)));
+    const round: Round = { wallMs: machine.clock.now().wallMs, owners: new Map(), counts: { read: 0, kept: 0 } };
     const current = new Map<string, Series>();
     const reports: SourceReport[] = [];
     for (const source of sources) {
-      const { series, report } = addSource(source, previous.get(source.name) ?? new Map(), owners);
+      const { series, report } = addSource(source, previous.get(source.name) ?? new Map(), round);
       current.set(source.name, series);
       reports.push(report);
       await setImmediate();
@@ -84,27 +126,37 @@ export function userMetricCollector(
     const haveAllAnswered = scrapes.every(({ state }) => state === 'ok' || state === 'unmeasured');
     reports.push(...selection.reports(scrapes.length > 0 && haveAllAnswered));
     const read = [...current.values()].flatMap((series) => [...series.values()]);
+    // Quantiles get the room in the gossip that the other series leave.
+    read.sort((a, b) => Number(isQuantile(a)) - Number(isQuantile(b)));
     const measurements = [...newCounters.beginAtZero(read, reports), ...derivedCountersOf(read, untyped)];
     return { measurements: [...measurements, { metric: droppedUserSeries, value: 0 }], reports };
   };
 }
 
+function isQuantile({ original }: Measurement): boolean {
+  return original?.family.type === 'summary' && original.type === 'gauge';
+}
+
 function derivedCountersOf(measurements: readonly Measurement[], untyped: UntypedCounters): Measurement[] {
   return measurements.flatMap((measurement): Measurement | [] => {
     const { metric, value, isUntyped } = measurement;
-    const counter = isUntyped === true && typeof value === 'number' ? untyped.counterOf(metric, value) : null;
-    return counter === null ? [] : { ...measurement, metric: counter, rank: 'derived' };
+    const counter =
+      isUntyped === true && typeof value === 'number' && Number.isFinite(value)
+        ? untyped.counterOf(metric, value)
+        : null;
+    return counter === null ? [] : { metric: counter, value, sources: measurement.sources, rank: 'derived' };
   });
 }
 
-function directoryReader(
-  directory: string,
-  limits: TimeLimits,
-  machine: Machine,
-): (closing: AbortSignal) => Promise<readonly Source[]> {
+function directoryReader(directory: string, limits: TimeLimits, machine: Machine): SourceReader {
   const listing = new Poller(() => machine.host.listAsync(directory), limits, machine);
   let pollers = new Map<string, Poller<MetricsText>>();
-  return async (closing) => {
+  let rest = wholeBudget;
+  const openPoller = (name: string): Poller<MetricsText> => {
+    const read = metricsFileReader(machine.host, join(directory, name));
+    return new Poller((cancelled) => read(rest, cancelled), limits, machine);
+  };
+  return async (budget, closing) => {
     const listed = await listing.poll(closing);
     const whole = { kind: 'directory', name: directory } as const;
     if (listed.state !== 'ok') {
@@ -114,37 +166,61 @@ function directoryReader(
         ...[...pollers.keys()].map((name) => ({ kind: 'file' as const, name, outcome })),
       ];
     }
-    // Emacs puts a lock beside a file that is being edited, and macOS its attributes.
-    const names = listed.value.filter((name) => name.endsWith('.prom') && !/^\.[#_]/.test(name)).sort();
-    const pollerOf = (name: string) =>
-      pollers.get(name) ?? new Poller(metricsFileReader(machine.host, join(directory, name)), limits, machine);
-    pollers = new Map(names.slice(0, maxFiles).map((name) => [name, pollerOf(name)]));
+    const names = metricsFilesOf(listed.value);
+    pollers = new Map(names.slice(0, maxFiles).map((name) => [name, pollers.get(name) ?? openPoller(name)]));
     const sources: Source[] = [];
     for (const [name, poller] of pollers) {
+      if (budget.isSpent) {
+        // A poller holds the series of its last attempt. A running poller stays, so that its thread is still counted.
+        if (!poller.isRunning) pollers.delete(name);
+        continue;
+      }
       const waiting = [...pollers.values()].filter(({ isRunning }) => isRunning).length;
       const isBlocked = waiting >= maxWaitingFiles && !poller.isRunning;
       const blocked = { state: 'failed', reason: 'it was not read, because other files do not answer' } as const;
-      sources.push({ kind: 'file', name, parent: whole, outcome: isBlocked ? blocked : await poller.poll(closing) });
+      rest = budget.rest;
+      const outcome: Outcome<MetricsText> = isBlocked ? blocked : await poller.poll(closing);
+      if (outcome.value !== undefined) budget.take(outcome.value);
+      sources.push({ kind: 'file', name, parent: whole, outcome });
     }
-    const reason = `only the first ${maxFiles} of its ${names.length} files are read`;
-    return names.length > maxFiles ? [...sources, { ...whole, outcome: { state: 'failed', reason } }] : sources;
+    // The unread files are one failure, since a condition for each file would displace the conditions of jobs.
+    const [firstUnread, ...otherUnread] = names.slice(sources.length);
+    if (firstUnread === undefined) return sources;
+    const unread = otherUnread.length === 0 ? `${firstUnread} is` : `${firstUnread} and ${otherUnread.length} more are`;
+    const cause = budget.isSpent ? budgetText : `a node reads ${maxFiles} files`;
+    return [...sources, { ...whole, outcome: { state: 'failed', reason: `${unread} not read: ${cause}` } }];
   };
 }
 
+/** Returns the files to read, with the files of jobs first. */
+function metricsFilesOf(names: readonly string[]): string[] {
+  const isOfJob = (name: string): number => Number(name.startsWith(jobFilePrefix));
+  // Emacs puts a lock beside a file that is being edited, and macOS its attributes.
+  const files = names.filter((name) => name.endsWith('.prom') && !/^\.[#_]/.test(name));
+  return files.sort().sort((a, b) => isOfJob(b) - isOfJob(a));
+}
+
+/** The exporters are read at the same time, each within the rest of the budget. `addSource` limits their total. */
 function exporterReader(
   urls: readonly string[],
   selected: ScrapeSelection,
   limits: TimeLimits,
   machine: Machine,
-): (closing: AbortSignal) => Promise<readonly Source[]> {
+): SourceReader {
+  let rest = wholeBudget;
   // The query may contain a secret.
   const places = urls.map((url) => new URL(url)).map(({ host, pathname }) => host + pathname);
   const exporters = urls.map((url, i) => ({
     name: places.filter((place) => place === places[i]).length > 1 ? `${places[i]} (${i + 1})` : `${places[i]}`,
-    poller: new Poller((cancelled) => readExporter(url, (name) => selected.has(name), cancelled), limits, machine),
+    poller: new Poller(
+      (cancelled) => readExporter(url, (name) => selected.has(name), rest, cancelled),
+      limits,
+      machine,
+    ),
   }));
-  return (closing) =>
-    Promise.all(
+  return (budget, closing) => {
+    rest = budget.rest;
+    return Promise.all(
       exporters.map(async ({ name, poller }, i) => ({
         kind: 'exporter',
         name,
@@ -152,42 +228,52 @@ function exporterReader(
         outcome: await poller.poll(closing),
       })),
     );
+  };
 }
 
-/** `owners` has the name of the source for each series so far, and gains the series of this source. */
 function addSource(
   { kind, name, outcome, parent, earlier = [] }: Source,
   previous: Series,
-  owners: Map<string, string>,
+  { wallMs, owners, counts }: Round,
 ): { readonly series: Series; readonly report: SourceReport } {
   const series = new Map<string, Measurement>();
   const sources = [{ kind, name }, ...(parent === undefined ? [] : [parent])].map(sourceId);
   // After a restart, a series gets its label back only when the exporter with which it collides answers.
   const ofLabelled = [...sources, ...earlier.map(sourceId)];
-  let reason = outcome.reason ?? outcome.value?.error;
-  for (const given of outcome.value?.series ?? []) {
+  const { value: text } = outcome;
+  let reason = outcome.reason ?? (text?.isCut === true ? `${text.error}: ${budgetText}` : text?.error);
+  for (const given of newestSamplesOf(text?.series ?? [])) {
     const one = kind === 'exporter' ? distinguish(given, name, previous, owners) : given;
     const id = idOf(one);
-    const error = errorOfSeries(one, owners.get(id), name, owners.size);
+    const original = withTimestampMs(one, text?.timestampUnitMs);
+    const error = errorOfSeries(original, owners.get(id), name, counts.read);
     if (error !== null) {
       reason ??= `line ${one.line}: ${error}`;
       continue;
     }
     const metric = redefineMetric(one, previous.get(id)?.metric);
+    // The answer of an exporter is its present state, even if the exporter has measured earlier.
+    const outdated = kind === 'file' ? describeOutdated(original, wallMs) : undefined;
+    if (outdated !== undefined) reason ??= `line ${one.line}: ${outdated}`;
     series.set(id, {
       metric,
-      value: Number.isFinite(one.value) ? one.value : null,
+      value: Number.isNaN(one.value) || outdated !== undefined ? null : one.value,
+      reason: outdated,
       rank: rankOf(one),
+      obstacle: obstacleOf(one, metric),
       isUntyped: one.isUntyped,
       sources: one === given ? sources : ofLabelled,
+      original,
     });
     owners.set(id, name);
+    counts.read += 1;
   }
   // While a source has an error, a missing series is unknown and not gone.
   for (const [id, measurement] of reason === undefined && outcome.state === 'ok' ? [] : previous) {
-    if (owners.has(id) || owners.size >= maxSeries) continue;
-    series.set(id, { ...measurement, value: null, reason });
+    if (owners.has(id) || counts.kept >= wholeBudget.series) continue;
+    series.set(id, { ...measurement, value: null, reason, original: undefined });
     owners.set(id, name);
+    counts.kept += 1;
   }
   const report = { kind, name, durationMs: outcome.durationMs, modifiedAtMs: outcome.value?.modifiedAtMs };
   if (outcome.state === 'pending') return { series, report: { ...report, state: 'pending' } };
@@ -197,6 +283,26 @@ function addSource(
   if (kind === 'exporter' && series.size === 0)
     return { series, report: { ...report, state: 'unmeasured', reason: 'it has none of the selected metrics' } };
   return { series, report: { ...report, state: 'ok' } };
+}
+
+/** A series may have several samples if all have timestamps. Of two samples with one timestamp, the later line counts. */
+function newestSamplesOf(samples: readonly PrometheusSeries[]): readonly PrometheusSeries[] {
+  const newest = new Map<string, PrometheusSeries>();
+  for (const sample of samples)
+    if (sample.timestamp !== undefined && sample.timestamp >= (newest.get(idOf(sample))?.timestamp ?? -Infinity))
+      newest.set(idOf(sample), sample);
+  return samples.filter((sample) => sample.timestamp === undefined || newest.get(idOf(sample)) === sample);
+}
+
+function withTimestampMs(series: PrometheusSeries, unitMs = 1): OriginalSeries {
+  return series.timestamp === undefined ? series : { ...series, timestampMs: Math.round(series.timestamp * unitMs) };
+}
+
+/** Returns why a sample is not the present value of its series, or undefined if it is. */
+function describeOutdated({ timestampMs }: OriginalSeries, wallMs: number): string | undefined {
+  if (timestampMs === undefined || Math.abs(wallMs - timestampMs) <= lookbackMs) return undefined;
+  const time = new Date(timestampMs).toISOString();
+  return `the timestamp after the value means ${time}, which is more than ${lookbackMs / 60_000} minutes from now; remove it`;
 }
 
 /** An unchanged file gives the same objects in each round. */
@@ -210,7 +316,7 @@ function idOf(series: PrometheusSeries): string {
 
 /** Returns the previous definition if it still fits, because `metricId` caches the id of each object. */
 function redefineMetric(series: PrometheusSeries, previous: MetricDefinition | undefined): MetricDefinition {
-  const exponent = chooseExponent(series, previous?.exponent);
+  const exponent = chooseExponent(series.value, previous?.exponent);
   return previous?.exponent === exponent && previous.type === series.type ? previous : defineMetric(series, exponent);
 }
 
@@ -229,21 +335,33 @@ function distinguish(
   return (owners.get(idOf(series)) ?? exporter) !== exporter || previous.has(idOf(labelled)) ? labelled : series;
 }
 
+/** A part of a histogram's buckets would mislead, and all of them would fill the gossip and the store. */
+function isLocalDetail({ detail }: PrometheusSeries): boolean {
+  return detail === 'bucket' || detail === 'creation';
+}
+
+function obstacleOf(series: PrometheusSeries, { exponent }: MetricDefinition): Obstacle | undefined {
+  if (isLocalDetail(series)) return 'detail';
+  return fitsSample(series.value, exponent) ? undefined : 'value';
+}
+
 /** The series of `starling job` do not count among the series of users. A run's series would change the descriptor twice. */
-function rankOf({ name }: PrometheusSeries): Rank {
-  if (name === openRunMetric) return 'local';
+function rankOf(series: PrometheusSeries): Rank {
+  const { name } = series;
+  if (name === openRunMetric || isLocalDetail(series)) return 'local';
   return Object.values<string>(jobMetrics).includes(name) ? 'job' : 'user';
 }
 
 function errorOfSeries(
-  { name }: PrometheusSeries,
+  { name, timestampMs = 0 }: OriginalSeries,
   owner: string | undefined,
   source: string,
   count: number,
 ): string | null {
   if (reservedName.test(name)) return `the name ${name} is reserved for metrics of the machine`;
   if (owner !== undefined) return owner === source ? 'the series appears twice' : `the series is also in ${owner}`;
-  return count < maxSeries ? null : `all files and exporters together may have ${maxSeries} series`;
+  if (Math.abs(timestampMs) > maxTimeMs) return 'the timestamp after the value is no date';
+  return count < wholeBudget.series ? null : budgetText;
 }
 
 /** By the last word of the name, before `_total` or `_sum`. */
@@ -252,21 +370,4 @@ const units: Readonly<Record<string, string>> = { seconds: 's', bytes: 'By', cel
 export function defineMetric({ name, labels, type }: PrometheusSeries, exponent: number): MetricDefinition {
   const word = /_([a-z]+)(?:_total|_sum)?$/.exec(name)?.[1] ?? '';
   return { name, attributes: labels, unit: Object.hasOwn(units, word) ? (units[word] as string) : '1', type, exponent };
-}
-
-/** The largest value that a sample can contain, before it is multiplied by its power of ten. */
-const maxMultiple = 2 ** 52 - 1;
-
-/**
- * The exponent of the last reading, unless that would round the value too much: a new one needs a new descriptor. The rate of
- * a counter is the difference of large values, so it needs more digits.
- */
-export function chooseExponent({ value, type }: Pick<PrometheusSeries, 'value' | 'type'>, previous = 0): number {
-  if (!Number.isFinite(value)) return previous;
-  const tolerance = Math.abs(value) * (type === 'counter' ? 1e-9 : 1e-5);
-  let exponent = previous;
-  const error = () => Math.abs(Math.round(value / 10 ** exponent) * 10 ** exponent - value);
-  while (exponent > -9 && error() > tolerance) exponent -= 1;
-  while (exponent < 9 && Math.abs(value) / 10 ** exponent > maxMultiple) exponent += 1;
-  return exponent;
 }

@@ -11,18 +11,29 @@ export interface MetricsText {
   /** Why a part of it cannot be read: the first such place. */
   readonly error: string | undefined;
   readonly modifiedAtMs?: number;
+  /** What the series take of a budget. */
+  readonly size: SeriesBudget;
+  /** True if the budget has ended the reading. */
+  readonly isCut: boolean;
+  /** The unit of the series' timestamps. */
+  readonly timestampUnitMs: number;
 }
 
-export interface TextLimits {
-  readonly bytes: number;
-  /** Selected series, and the characters of their names and labels. */
+export interface SeriesBudget {
+  /** Selected series, and the characters of their names, labels and help texts. */
   readonly series: number;
   readonly seriesCharacters: number;
-  /** A text with more invalid lines is not in this format. */
-  readonly errors: number;
 }
 
-const textLimits: TextLimits = { bytes: 128 * 2 ** 20, series: 10_000, seriesCharacters: 4_000_000, errors: 1_000 };
+export interface TextLimits extends SeriesBudget {
+  readonly bytes: number;
+  /** A text with more invalid lines is not in this format. */
+  readonly errors: number;
+  /** Without this flag, buckets, quantiles and creation times are skipped. */
+  readonly keepsDetails?: boolean;
+}
+
+const textLimits = { bytes: 128 * 2 ** 20, errors: 1_000, keepsDetails: true } as const;
 /** The event loop runs after each so many lines. */
 const linesPerTurn = 256;
 const maxRedirects = 3;
@@ -31,18 +42,21 @@ const blockBytes = 512;
 const maxComparedBytes = 65_536;
 
 /** The returned function reads the file, and throws if nothing can be read. */
-export function metricsFileReader(host: Host, path: string): (cancelled: AbortSignal) => Promise<MetricsText> {
+export function metricsFileReader(
+  host: Host,
+  path: string,
+): (budget: SeriesBudget, cancelled: AbortSignal) => Promise<MetricsText> {
   let hadFinalLineFeed = false;
   let parsed: { readonly bytes: Buffer; readonly text: MetricsText } | null = null;
-  return async (cancelled) => {
+  return async (budget, cancelled) => {
     const file = await host.openFile(path);
     try {
       const status = await file.stat();
       if (!status.isFile()) throw new Error('it is not a regular file');
       const bytes = await readSmallFile(file, status.size);
-      if (bytes !== null && parsed?.bytes.equals(bytes) === true)
+      if (bytes !== null && parsed?.bytes.equals(bytes) === true && isWithin(parsed.text.size, budget))
         return { ...parsed.text, modifiedAtMs: status.mtimeMs };
-      const reader = new TextReader(() => true);
+      const reader = new TextReader(() => true, { ...textLimits, ...budget });
       // A script that replaces the content empties the file first, and a full disk leaves it empty.
       if (status.size === 0) reader.fail('it is empty; if there is nothing to report, write a comment');
       // Some programs never end their last line. A buffer or a full disk cuts a file at the end of a block.
@@ -51,13 +65,18 @@ export function metricsFileReader(host: Host, path: string): (cancelled: AbortSi
         asUtf8(bytes === null ? file.createReadStream({ autoClose: false, signal: cancelled }) : [bytes]),
         isComplete,
       );
-      parsed = bytes && { bytes, text: reader.result() };
+      const text = reader.result();
+      parsed = bytes === null || text.isCut ? null : { bytes, text };
       hadFinalLineFeed ||= reader.hasFinalLineFeed;
-      return { ...reader.result(), modifiedAtMs: status.mtimeMs };
+      return { ...text, modifiedAtMs: status.mtimeMs };
     } finally {
       await file.close();
     }
   };
+}
+
+function isWithin(size: SeriesBudget, budget: SeriesBudget): boolean {
+  return size.series <= budget.series && size.seriesCharacters <= budget.seriesCharacters;
 }
 
 /** Converts a file that begins with the byte order mark of UTF-16, and passes any other file on. */
@@ -81,11 +100,12 @@ async function readSmallFile(file: OpenFile, size: number): Promise<Buffer | nul
 export async function readExporter(
   url: string,
   isSelected: (name: string) => boolean,
+  budget: SeriesBudget,
   cancelled: AbortSignal,
 ): Promise<MetricsText> {
   const response = await request(new URL(url), cancelled, maxRedirects);
   const type = response.headers.get('content-type') ?? '';
-  const reader = new TextReader(isSelected);
+  const reader = new TextReader(isSelected, { ...textLimits, ...budget });
   if (!response.ok) reader.fail(`the response has status ${response.status}`);
   // Before Node.js 24, a body never ends if `fetch` is cancelled after the last byte has arrived but before that byte
   // is read. The pipe does end, so that the poller can read the exporter again.
@@ -123,8 +143,9 @@ export class TextReader {
   #errors = 0;
   #error: string | undefined;
   #isFull = false;
+  #isCut = false;
 
-  constructor(isSelected: (name: string) => boolean, limits: TextLimits = textLimits) {
+  constructor(isSelected: (name: string) => boolean, limits: TextLimits) {
     this.#parser = new PrometheusParser(isSelected);
     this.#limits = limits;
   }
@@ -167,7 +188,13 @@ export class TextReader {
 
   result(): MetricsText {
     const others = this.#errors > 1 ? ` (${this.#errors} lines are invalid)` : '';
-    return { series: this.#series, error: this.#error && this.#error + others };
+    return {
+      series: this.#series,
+      error: this.#error && this.#error + others,
+      size: { series: this.#series.length, seriesCharacters: this.#characters },
+      isCut: this.#isCut,
+      timestampUnitMs: this.#parser.isOpenMetrics ? 1_000 : 1,
+    };
   }
 
   #parse(part: Uint8Array): Iterable<ParsedLine> {
@@ -187,10 +214,12 @@ export class TextReader {
       this.#isFull = ++this.#errors === this.#limits.errors;
       return;
     }
-    this.#characters += result.name.length + Object.entries(result.labels).join('').length;
-    if (this.#series.length < this.#limits.series && this.#characters <= this.#limits.seriesCharacters)
-      this.#series.push(result);
-    else this.#stop(`only the first ${this.#series.length} series are read`, `line ${result.line}: `);
+    if (result.detail !== undefined && this.#limits.keepsDetails !== true) return;
+    const help = result.family === this.#series.at(-1)?.family ? '' : (result.family.help ?? '');
+    this.#characters += result.name.length + Object.entries(result.labels).join('').length + help.length;
+    this.#isCut = !isWithin({ series: this.#series.length + 1, seriesCharacters: this.#characters }, this.#limits);
+    if (this.#isCut) this.#stop(`only the first ${this.#series.length} series are read`, `line ${result.line}: `);
+    else this.#series.push(result);
   }
 
   #stop(reason: string, place = ''): void {

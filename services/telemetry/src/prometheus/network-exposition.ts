@@ -9,14 +9,17 @@ import {
   printable,
   raisesAlert,
 } from '@starling/contract';
+import { type OriginalSeries, reservedName } from '../measuring/reading.js';
 import {
   familyName,
   formatLabels,
-  isWrittenByPrometheus,
+  header,
+  isTakenName,
   type Labels,
   type MetricIdentity,
   toLabels,
 } from './prometheus-names.js';
+import { userExposition } from './user-exposition.js';
 
 /** Series per scrape. Further series are omitted, and counted in `starling_network_series_omitted`. */
 export const maxNetworkSeries = 2_000_000;
@@ -209,14 +212,29 @@ function* incidentLines({ findings = [], lastKnown = [], nameOf }: ExpositionOpt
   }
 }
 
-/** Exports the metrics of one machine, with the names and labels that they have in `networkExposition`. */
+/**
+ * Exports the metrics of one machine, with the names and labels that they have in `networkExposition`.
+ * @param userSeries the series of the machine's text files and exporters, which replace their gossiped copies
+ */
 export function machineExposition(
   view: Pick<NodesReader, 'metrics'>,
   node: NodeSummary,
   options: ExpositionOptions = {},
+  userSeries?: readonly OriginalSeries[],
 ): string {
   // Prometheus may scrape each node in turn, so a scrape must not depend on the number of nodes.
-  return [...expose([node], view.metrics([node.id]), options, machineFamilies)].join('');
+  const metrics = view.metrics([node.id]);
+  if (userSeries === undefined) return [...expose([node], metrics, options, machineFamilies)].join('');
+  const measured = Object.fromEntries(Object.entries(metrics).filter(([, { name }]) => reservedName.test(name)));
+  const ownLabelsOf = (labels: Labels): string => {
+    const own = toLabels(labels, nodeLabels);
+    const common = labelsOf(node, Object.hasOwn(own, clusterLabel) ? null : kubernetesClusterOf(node.labels));
+    return Object.keys(own).length === 0 ? common : `${common},${formatLabels(own)}`;
+  };
+  return [
+    ...expose([node], measured, options, machineFamilies),
+    ...userExposition(userSeries, ownLabelsOf, ownFamiliesOf(metrics, options.reservedNames)),
+  ].join('');
 }
 
 function* expose(
@@ -309,12 +327,20 @@ interface Translation {
   readonly key: string;
 }
 
+/** Returns the reserved names, and the families of the metrics that Starling itself measures. */
+function ownFamiliesOf(metrics: MetricsById, reservedNames: Iterable<string> = []): ReadonlySet<string> {
+  const measured = Object.values(metrics).filter(({ name }) => reservedName.test(name));
+  return new Set([...reservedNames, ...measured.map(familyName)]);
+}
+
 /** By the ids of the metrics. */
 function translate(metrics: MetricsById, reservedNames: ReadonlySet<string>): ReadonlyMap<string, Translation> {
+  const ownFamilies = ownFamiliesOf(metrics, reservedNames);
   return new Map(
     Object.entries(metrics).map(([id, metric]) => {
       const name = familyName(metric);
-      const family = reservedNames.has(name) || isWrittenByPrometheus(name) ? `exported_${name}` : name;
+      const isTaken = reservedName.test(metric.name) ? reservedNames.has(name) : isTakenName(name, ownFamilies);
+      const family = isTaken ? `exported_${name}` : name;
       const labels = formatLabels(toLabels(metric.attributes, nodeLabels));
       return [id, { metric, family, labels, key: `${family}{${labels}` }];
     }),
@@ -375,9 +401,4 @@ function infoLabels({ version, labels }: NodeSummary): string {
   return formatLabels(
     Object.fromEntries(all.filter(([name]) => name !== clusterLabel || kubernetesClusterOf(labels) === null)),
   );
-}
-
-/** `help` may contain the name and the unit of a metric of another node. */
-export function header(name: string, type: string, help: string): string {
-  return `# HELP ${name} ${help.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n# TYPE ${name} ${type}\n`;
 }

@@ -10,10 +10,13 @@ describe('familyName', () => {
     ['system.disk.operations', '{operation}', 'counter', 'system_disk_operations_total'],
     ['system.cpu.load_average.1m', '{thread}', 'gauge', 'system_cpu_load_average_1m'],
     ['hw.temperature', 'Cel', 'gauge', 'hw_temperature_celsius'],
-    ['disk.rate', 'By/s', 'gauge', 'disk_rate_bytes_per_second'],
+    ['system.disk.rate', 'By/s', 'gauge', 'system_disk_rate_bytes_per_second'],
+    ['starling.b-c/d', 'fur{long}', 'gauge', 'starling_b_c_d_fur'],
     ['jobs.total', '1', 'counter', 'jobs_total'],
-    ['a.b-c/d', 'fur{long}', 'gauge', 'a_b_c_d_fur'],
-    ['seconds.1', 's', 'gauge', '_1_seconds'],
+    ['orders.paid', '1', 'counter', 'orders_paid_total'],
+    ['queue.length', '1', 'gauge', 'queue_length'],
+    ['wait.time_seconds_sum', 's', 'counter', 'wait_time_seconds_sum'],
+    ['1.ü', 's', 'gauge', '_1__'],
   ] as const)('translates %s in %s, a %s, to %s', (name, unit, type, translated) => {
     expect(familyName({ name, unit, type })).toBe(translated);
   });
@@ -27,10 +30,11 @@ describe('familyName', () => {
 
 describe('toLabels', () => {
   it('makes valid labels of attributes', () => {
-    expect(toLabels({ 'system.filesystem.mountpoint': '/var', '1st': 'a', __name__: 'up' }, [])).toEqual({
+    expect(toLabels({ 'system.filesystem.mountpoint': '/var', '1st': 'a', __name__: 'up', a__b: 'c' }, [])).toEqual({
       system_filesystem_mountpoint: '/var',
       key_1st: 'a',
       _name_: 'up',
+      a__b: 'c',
     });
   });
 

@@ -3,6 +3,7 @@
  * defines it.
  */
 import type { MetricDefinition } from '@starling/gossip';
+import { reservedName } from '../measuring/reading.js';
 
 export type MetricIdentity = Omit<MetricDefinition, 'exponent'>;
 
@@ -38,20 +39,29 @@ const unitWords: Readonly<Record<string, string>> = {
 const perWords: Readonly<Record<string, string>> = { s: 'second', min: 'minute', h: 'hour', d: 'day' };
 
 /**
- * The name of the family: `system.disk.io` becomes `system_disk_io_bytes_total`. A name that is valid in Prometheus, such as
- * `backup_age_seconds`, comes from there and stays as it is: names of OpenTelemetry contain dots.
+ * The name of the family: `system.disk.io` becomes `system_disk_io_bytes_total`. A name that a user has chosen stays as it
+ * is if it is valid in Prometheus. Otherwise it gets underscores, and a counter gets `_total`: `orders.paid` becomes
+ * `orders_paid_total`.
  */
 export function familyName({ name, unit, type }: Omit<MetricIdentity, 'attributes'>): string {
   if (/^[A-Za-z_:][\w:]*$/.test(name)) return name;
+  if (!reservedName.test(name)) {
+    // A name that began with a digit would make Prometheus reject the whole scrape.
+    const escaped = name.replaceAll(/[^\w:]/gu, '_').replace(/^(?=\d|$)/, '_');
+    return type !== 'counter' || /(?:[._]total|_sum|_count|_bucket)$/.test(name) ? escaped : `${escaped}_total`;
+  }
   const suffixes = new Set([...suffixesOf(unit, type), ...(type === 'counter' ? ['total'] : [])]);
   const words = name.split(/[^A-Za-z0-9:]+/).filter((word) => word !== '' && !suffixes.has(word));
-  // A name that began with a digit would make Prometheus reject the whole scrape.
-  return [...words, ...suffixes].join('_').replace(/^(?=\d)/, '_');
+  return [...words, ...suffixes].join('_');
 }
 
-/** Whether Prometheus itself writes series with this name, for each target or alert. */
-export function isWrittenByPrometheus(family: string): boolean {
-  return /^(?:up$|ALERTS$|ALERTS_FOR_STATE$|scrape_)/.test(family);
+/**
+ * Returns true if a user's series would pose as a series of Starling or of Prometheus. Such a series gets the prefix
+ * `exported_`. The series of `starling job` come from text files, and keep their names.
+ * @param ownFamilies the other families of the page
+ */
+export function isTakenName(family: string, ownFamilies: ReadonlySet<string>): boolean {
+  return ownFamilies.has(family) || /^(?:up$|ALERTS$|ALERTS_FOR_STATE$|scrape_|starling_(?!job_))/.test(family);
 }
 
 function suffixesOf(unit: string, type: MetricIdentity['type']): readonly string[] {
@@ -72,8 +82,9 @@ function wordOf(words: Readonly<Record<string, string>>, unit: string): string {
 export function toLabels(attributes: Labels, reserved: readonly string[]): Labels {
   const labels = new Map<string, string>();
   for (const [key, value] of Object.entries(attributes)) {
-    const text = key.replaceAll(/\W+/g, '_').replaceAll(/__+/g, '_');
-    const valid = /^\d/.test(text) ? `key_${text}` : text;
+    // Prometheus reserves the labels that begin with two underscores.
+    const text = /^(?!__)\w+$/.test(key) ? key : key.replaceAll(/[\W_]+/g, '_');
+    const valid = /^(?:\d|$)/.test(text) ? `key_${text}` : text;
     const label = reserved.includes(valid) ? `exported_${valid}` : valid;
     const other = labels.get(label);
     labels.set(label, other === undefined ? value : `${other};${value}`);
@@ -86,6 +97,11 @@ export function formatLabels(labels: Labels): string {
   return Object.entries(labels)
     .map(([label, value]) => `${label}="${escape(value)}"`)
     .join(',');
+}
+
+/** `help` may contain the name and the unit of a metric of another node. */
+export function header(name: string, type: string, help: string): string {
+  return `# HELP ${name} ${help.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n# TYPE ${name} ${type}\n`;
 }
 
 function escape(text: string): string {

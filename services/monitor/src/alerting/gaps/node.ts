@@ -13,6 +13,7 @@
  */
 import { countGaps, groupBy } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/http';
+import { noteUngossiped } from '@starling/telemetry/measuring/ungossiped';
 import type { SightMemory } from '@starling/telemetry/records/blind-spots';
 import type { NoSettings } from '@starling/telemetry/feature/feature';
 import type { Provider } from '../../core/feature/feature.js';
@@ -73,6 +74,9 @@ export const coverageFeature: Provider<NoSettings, OwnNeeds, Offers> = {
     });
     return {
       findings: derived(sightFindings),
+      onReadings: (readings, isComplete) => {
+        if (isComplete) noteUngossiped(context, readings);
+      },
       handlers: coverageHandlers(sources),
       offers: { gapCount: () => countGaps(new Coverage(sources).describe()) },
     };

@@ -5,6 +5,7 @@ import { ClockSteps } from '@starling/telemetry/machine/clock-steps';
 import { kindOf } from '../findings/finding-kinds.js';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import { Total } from '@starling/telemetry/measuring/increase';
+import { reservedName } from '@starling/telemetry/measuring/reading';
 import { Latch } from './latch.js';
 import type { Condition, NamedFacts } from '@starling/telemetry/records/conditions';
 import { withoutReplicaNumber } from './replica-readings.js';
@@ -103,6 +104,15 @@ export class Judgement {
   interrupt(): void {
     this.#warning.interrupt();
     this.#measured = null;
+  }
+
+  /**
+   * A user's gauge may be infinite, but an infinity has no rate, increase or age. In a metric that Starling measures, an
+   * infinity comes from a division by zero.
+   */
+  canEvaluate(value: number | undefined): value is number {
+    if (value === undefined || Number.isNaN(value)) return false;
+    return Number.isFinite(value) || (this.#measure === 'mean' && !reservedName.test(this.metric.name));
   }
 
   add(value: number, details: ReadingDetails, now: Now): void {
@@ -210,6 +220,7 @@ export class Judgement {
 
   #format(value: number): string {
     const { name, unit } = this.metric;
+    if (!Number.isFinite(value)) return value > 0 ? '+Inf' : '-Inf';
     if (this.#measure === 'age') return formatSpan(Math.abs(value));
     const quantity = formatMetric(value, this.#measure === 'rate' ? `${unit}/s` : unit, name);
     return `${quantity.number} ${quantity.unit}`.trim();

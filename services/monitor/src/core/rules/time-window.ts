@@ -45,7 +45,7 @@ export class TimeWindow {
     const last = this.#newest;
     const weight = Math.round(atMs - last.atMs);
     const open = last === this.#points.at(-1) ? { sum: 0, weight: 0 } : last;
-    this.#newest = { atMs, value, sum: open.sum + value * weight, weight: open.weight + weight };
+    this.#newest = { atMs, value, sum: open.sum + (weight === 0 ? 0 : value * weight), weight: open.weight + weight };
     const isPause = atMs - last.atMs > Math.max(minPauseMs, this.#lengthMs / 10);
     if (isPause) this.#points = [this.#newest];
     else if (atMs - (this.#points.at(-1) as Point).atMs >= this.#lengthMs / maxPoints) this.#points.push(this.#newest);

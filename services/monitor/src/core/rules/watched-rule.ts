@@ -214,7 +214,7 @@ export class WatchedRule {
       if (known === undefined && reading.isUnmeasurable === true) continue;
       const isSame = known !== undefined && isSameKind(known.metric, metric);
       const judgement = isSame ? known : new Judgement(this.name, rule, metric, known?.state);
-      const hasValue = value !== undefined && Number.isFinite(value);
+      const hasValue = judgement.canEvaluate(value);
       if (hasValue) judgement.add(value, reading, now);
       if (hasValue || known === undefined)
         this.#series.set(id, {
@@ -288,7 +288,7 @@ export class WatchedRule {
     let missing = 0;
     for (const [id, series] of this.#series) {
       const reading = readings.get(id);
-      if (Number.isFinite(reading?.value)) continue;
+      if (series.judgement.canEvaluate(reading?.value)) continue;
       const { judgement, isAwaited, sources } = series;
       judgement.interrupt();
       series.hasValue = false;

@@ -1,7 +1,6 @@
 /** The series of one application on this machine. Each replica keeps its own values, and only a reader combines them. */
 import { groupBy, inTurns } from '@starling/contract';
-import { metricId, type MetricDefinition } from '@starling/gossip';
-import { chooseExponent } from '@starling/telemetry/measuring/user-metrics';
+import { chooseExponent, metricId, type MetricDefinition } from '@starling/gossip';
 import { metricOfReplica, numberReplicas } from '@starling/telemetry/series/replica-numbers';
 import { RisingTotal } from './rising-total.js';
 
@@ -64,7 +63,7 @@ export class ReplicaSeries {
     this.#awaitingZero ??= new Set(samples.some(({ value }) => value > 0) ? ['rules', 'recorder'] : []);
     this.#total?.add(samples, !failing.has(this.replica), atMs);
     const value = (this.#total === null ? this.#gauge : this.#total.valueAt(Infinity)) ?? Number.NaN;
-    const exponent = chooseExponent({ value, type: this.metric.type }, this.metric.exponent);
+    const exponent = chooseExponent(value, this.metric.exponent);
     if (exponent !== this.metric.exponent) this.metric = { ...this.metric, exponent };
   }
 }

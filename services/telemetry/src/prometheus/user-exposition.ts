@@ -1,0 +1,82 @@
+/** The series of a machine's text files and exporters in the Prometheus text format, as they were read. */
+import { groupBy } from '@starling/contract';
+import type { PrometheusFamily } from '../measuring/prometheus-text.js';
+import type { OriginalSeries } from '../measuring/reading.js';
+import { familyName, header, isTakenName, type Labels } from './prometheus-names.js';
+
+/** A series with the names that it has on the page. */
+interface NamedSeries {
+  readonly series: OriginalSeries;
+  readonly name: string;
+  readonly family: string;
+  readonly type: PrometheusFamily['type'];
+}
+
+const partSuffixes = ['', '_sum', '_count', '_bucket'] as const;
+const defaultHelp = 'Read from a text file or an exporter';
+
+/**
+ * Yields each family once, whichever sources have its series.
+ * @param formatLabels adds the labels of the node
+ * @param ownFamilies the other families of the page
+ */
+export function* userExposition(
+  series: readonly OriginalSeries[],
+  formatLabels: (labels: Labels) => string,
+  ownFamilies: ReadonlySet<string>,
+): Generator<string> {
+  const named = withoutConflicts(series.map((one) => nameSeries(one, ownFamilies)));
+  for (const [family, members] of groupBy(named, (one) => one.family)) {
+    const type = members.every((one) => one.type === members[0].type) ? members[0].type : 'untyped';
+    const described = members.find((one) => one.series.family.help !== undefined);
+    yield header(family, type, described?.series.family.help ?? defaultHelp);
+    // Different names, such as `a.b` and `a_b`, may become one name. Of two equal series, Prometheus takes the first.
+    const seen = new Set<string>();
+    for (const {
+      name,
+      series: { labels, value, timestampMs },
+    } of members) {
+      const key = `${name}{${formatLabels(labels)}}`;
+      if (!seen.has(key)) yield `${key} ${formatValue(value)}${timestampMs === undefined ? '' : ` ${timestampMs}`}\n`;
+      seen.add(key);
+    }
+  }
+}
+
+function nameSeries(series: OriginalSeries, ownFamilies: ReadonlySet<string>): NamedSeries {
+  const { type } = series.family;
+  const name = familyName({ name: series.name, unit: '', type: series.type });
+  const family = hasParts(type) ? familyName({ name: series.family.name, unit: '', type: 'gauge' }) : name;
+  const isTaken = hasParts(type)
+    ? partSuffixes.some((suffix) => isTakenName(family + suffix, ownFamilies))
+    : isTakenName(name, ownFamilies);
+  const prefix = isTaken ? 'exported_' : '';
+  return { series, name: prefix + name, family: prefix + family, type };
+}
+
+/**
+ * Dissolves a histogram or summary into untyped series if another family uses one of its names, as when one file has the
+ * summary `x` and another file the gauge `x_count`. A strict parser would otherwise reject the whole page.
+ */
+function withoutConflicts(named: readonly NamedSeries[]): readonly NamedSeries[] {
+  const claimants = new Map<string, Set<string>>();
+  const namesOf = ({ family, type }: NamedSeries): string[] =>
+    hasParts(type) ? partSuffixes.map((suffix) => family + suffix) : [family];
+  for (const one of named)
+    for (const name of namesOf(one))
+      claimants.set(name, (claimants.get(name) ?? new Set<string>()).add(`${one.type} ${one.family}`));
+  return named.map((one) =>
+    hasParts(one.type) && namesOf(one).some((name) => claimants.get(name)?.size !== 1)
+      ? { ...one, family: one.name, type: 'untyped' }
+      : one,
+  );
+}
+
+function hasParts(type: PrometheusFamily['type']): boolean {
+  return type === 'histogram' || type === 'summary';
+}
+
+function formatValue(value: number): string {
+  if (Math.abs(value) === Number.POSITIVE_INFINITY) return value > 0 ? '+Inf' : '-Inf';
+  return String(value);
+}

@@ -1,0 +1,57 @@
+/** The series of text files on a node's own `/metrics`, in its rules, and in the gossip. */
+import { expect } from 'vitest';
+import { hosts } from './rig/layouts.js';
+import { textFileFolder } from './rig/node.js';
+import { story } from './rig/story.js';
+
+const lines = [
+  'balance_euros 123456.78',
+  'offset_seconds 4.2e-10',
+  'lag_seconds +Inf',
+  '# TYPE job_seconds summary',
+  'job_seconds{quantile="0.99"} 76',
+  '# TYPE size histogram',
+  'size_bucket{le="+Inf"} 9',
+  '{"queue.length"} 218',
+  'system_uptime_seconds 1',
+  'nodejs_gc_duration_seconds_count 1',
+  ...Array.from({ length: 70 }, (_, i) => `depth{i="${i}"} ${i}`),
+];
+const rules = {
+  lag: { metric: 'lag_seconds', above: 60, over: '20s', optional: true },
+  slow: { metric: 'job_seconds', where: { quantile: '0.99' }, above: 60, optional: true },
+};
+
+story(
+  'a node serves its text files as they are, its rules see the same values, and doctor names what the gossip lacks',
+  { machines: hosts(2), policy: { rules } },
+  async ({ fleet, untilFindings, starling }) => {
+    const { files } = fleet.machine('host-2');
+    files.write(`${textFileFolder}/own.prom`, `${lines.join('\n')}\n`);
+    await untilFindings([/job_seconds.* is 76 s/, /lag_seconds is \+Inf/]);
+    await fleet.run('1m');
+
+    const page = (await fleet.metrics('host-2')).replaceAll(/node="host-2",id="\w+",?/g, '').replaceAll('{}', '');
+    const served = page.split('\n');
+    expect(served).toEqual(expect.arrayContaining([...lines.slice(0, 7), 'queue_length 218', 'depth{i="69"} 69']));
+    expect(served).toEqual(
+      expect.arrayContaining(['exported_system_uptime_seconds 1', 'exported_nodejs_gc_duration_seconds_count 1']),
+    );
+    const families = served.filter((line) => line.startsWith('# TYPE')).map((line) => line.split(' ')[2]);
+    expect(new Set(families).size).toBe(families.length);
+    expect(served).toContain('starling_user_series_dropped 14');
+
+    const { nodes } = await fleet.api('listNodes', { from: 'host-1' });
+    const gossiped = nodes.find(({ name }) => name === 'host-2')?.values;
+    expect(gossiped).toMatchObject({ balance_euros: 123_456.78 });
+    expect(gossiped).not.toHaveProperty('offset_seconds');
+    const { output } = await starling('doctor');
+    expect(output).toMatch(/beyond its limit on host-2.*: 11 series of depth\n/);
+    expect(output).toMatch(/tiny values on host-2.*: 2 series of lag_seconds, offset_seconds\n/);
+    expect(output).toMatch(/creation times on host-2.*: 1 series of size_bucket\n/);
+
+    files.write(`${textFileFolder}/own.prom`, 'lag_seconds 1\njob_seconds{quantile="0.99"} 1\n');
+    await untilFindings([]);
+    expect((await starling('doctor')).output).not.toContain('gossip of');
+  },
+);
