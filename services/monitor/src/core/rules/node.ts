@@ -36,6 +36,7 @@ import { conditionFindings } from './findings.js';
 import { NextStart } from './next-start.js';
 import { type Condition, conditionsKind } from '@starling/telemetry/records/conditions';
 import { recordedReadings } from './recorded-readings.js';
+import { noteRulesOfReplicas } from './replica-notes.js';
 import { reportOtherRules, reportOwnRules, summarizeRules } from './rule-report.js';
 import { type RuleSummaries, rulesKind } from './rules-record.js';
 import { RulesSource } from './rules-source.js';
@@ -138,6 +139,7 @@ class OwnConditions {
   #metrics: readonly MetricDefinition[] = [];
   #summaries: RuleSummaries = { rules: [], omitted: 0 };
   #summarizedAtMs = Number.NEGATIVE_INFINITY;
+  #notedRules: readonly string[] = [];
   /**
    * The last saved condition state as JSON, without measured values and texts. The state is saved again only when this
    * string changes.
@@ -197,7 +199,9 @@ class OwnConditions {
       this.#publish(changes.current, !changes.isOnlyText);
     }
     if (changes !== null || isComplete) this.#save();
-    if (isComplete) this.#summarize(now);
+    if (!isComplete) return;
+    this.#summarize(now);
+    this.#notedRules = noteRulesOfReplicas(this.#context, this.#monitor.rules, this.#notedRules);
   }
 
   /**

@@ -7,8 +7,8 @@
  * Each node finds the labelled containers (container-targets.ts) and pods (pod-targets.ts) of its own machine, and requests
  * their pages at their own addresses (replica.ts). Each replica has its own series, with the label `service` and a number
  * instead of its name (combined-series.ts), so a chart continues across a rollout. The recorder stores these series, and
- * the rules evaluate them.
- * A series enters the gossip only while it has a condition, or if the policy lists its metric under `history`.
+ * the rules evaluate them. A series enters the gossip only while it has a condition, or if the policy lists its metric
+ * under `history`.
  */
 import { signingInput } from '@starling/gossip/format';
 import { readOneOf, setting, type ValidSettingValues } from '@starling/runtime';
