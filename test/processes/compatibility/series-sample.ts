@@ -42,7 +42,7 @@ async function read(file: StoredFile): Promise<unknown> {
   // The three steps read the rows of minutes, of half hours and of days.
   for (const minutes of [1_439, 1_470, 1_440]) {
     const range = { fromMs: midnightMs, stepMs: minutes * minuteMs, steps: 1 };
-    await store.read([...store.series], range, 'max', ({ id }, values) => found.push([id, ...values]));
+    await store.read([...store.series], range, 'max', ({ id }, { values }) => found.push([id, ...values]));
   }
   return found;
 }

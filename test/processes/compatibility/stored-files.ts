@@ -40,7 +40,7 @@ export function unpackSpareFiles(copy: string): void {
   for (const [name, size] of Object.entries(sizes)) writeFileSync(join(copy, name), '\n'.repeat(size));
 }
 
-/** Compresses the series files of a new fixture. Each has 3.6 MB, and consists mostly of zeros. */
+/** Compresses the series files of a new fixture. Each has 5.4 MB, and consists mostly of zeros. */
 export function packSeriesFiles(fixture: string): void {
   for (const name of filesIn(fixture).filter((file) => /\/data\/series-\d$/.test(file))) {
     writeFileSync(join(fixture, `${name}.gz`), gzipSync(readFileSync(join(fixture, name))));

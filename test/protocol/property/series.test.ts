@@ -45,16 +45,16 @@ async function play(given: readonly Pick<Replica, 'machine' | 'rate'>[], script:
   return shop;
 }
 
-/** Returns the true value of a line in a step: the sum or mean of each moment, averaged over the step. */
-function truthOf(shop: Shop, name: MetricName, line: string | null, from: number, seconds: number): number | null {
+/** Returns the true value of a line in a step: the sum or mean of each moment, averaged over the covered seconds. */
+function truthOf(shop: Shop, name: MetricName, line: string | null, from: number, seconds: number) {
   const { combine, of } = metrics[name];
   const firstTick = (from - firstSecond + 120) / tickSeconds;
   const moments = shop.truth
     .slice(firstTick, firstTick + seconds / tickSeconds)
     .map((running) => running.filter((replica) => line === null || machineNames[replica.machine] === line).map(of));
-  if (combine === 'sum') return sum(moments.map(sum)) / moments.length;
-  const means = moments.filter((values) => values.length > 0).map((values) => sum(values) / values.length);
-  return means.length === 0 ? null : sum(means) / means.length;
+  const covered = moments.filter((values) => values.length > 0);
+  const totals = covered.map((values) => sum(values) / (combine === 'sum' ? 1 : values.length));
+  return covered.length === 0 ? null : { value: sum(totals) / covered.length, seconds: tickSeconds * covered.length };
 }
 
 function isMarked({ incomplete = [] }: SeriesResponse, second: number): boolean {
@@ -74,8 +74,10 @@ function findWrongSteps(shop: Shop, script: readonly ShopEvent[], name: MetricNa
       // A restart does not change the true rate, so a short step must be right or marked.
       const shifting = near.filter(({ type }) => type !== 'restart' || stepSeconds === chartSeconds);
       const shifts = metrics[name].combine === 'sum' ? shifting.length : 0;
-      const tolerance = 0.01 * truth + (shifts * largest * delaySeconds) / stepSeconds;
-      return Math.abs(value - truth) <= tolerance ? [] : `${name} ${line.name} at ${from} s: ${value}, not ${truth}`;
+      const tolerance = 0.01 * truth.value + (shifts * largest * delaySeconds) / truth.seconds;
+      return Math.abs(value - truth.value) <= tolerance
+        ? []
+        : `${name} ${line.name} at ${from} s: ${value}, not ${truth.value}`;
     }),
   );
 }

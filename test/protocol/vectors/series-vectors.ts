@@ -1,4 +1,5 @@
 /** series.json (docs/MONITOR-RECORDS.md 12.7). */
+import type { Coverage } from '../../../services/telemetry/src/series/coverage.js';
 import { hashOfName } from '../../../services/telemetry/src/series/lines.js';
 import {
   encodeListAnswer,
@@ -36,6 +37,8 @@ export function seriesVectors(): Plain {
     values: Float64Array.from(given.values, (value) => value ?? NaN),
   });
   const valuesAnswer = encodeValuesAnswer({ unit: 'By', lines: [toLine(line)], rest: toLine(rest) });
+  const partial: [number, Coverage][] = [[2, [[45_000, 60_000]]]];
+  const partly = { ...toLine(rest), partial: new Map(partial), weights: Float64Array.of(3, 3, 1) };
   return plain({
     codes: [0, 1, -1, 218, 0.25, 9_999.5, 123_456, 1e-27, 1e-28, 1e31].map((value) => {
       return { value, code: encodeValue(value), decoded: decodeValue(encodeValue(value)) };
@@ -43,6 +46,11 @@ export function seriesVectors(): Plain {
     payloads: [
       { name: 'question for values', bytes: encodeQuestion(valuesQuestion), value: valuesQuestion },
       { name: 'answer with values', bytes: valuesAnswer, value: { unit: 'By', lines: [line], rest } },
+      {
+        name: 'answer with a presence',
+        bytes: encodeValuesAnswer({ unit: 's', lines: [partly], rest: null }),
+        value: { unit: 's', lines: [{ ...rest, partial, weights: [3, 3, 1] }], rest: null },
+      },
       { name: 'question for the list', bytes: encodeQuestion(listQuestion), value: listQuestion },
       { name: 'answer with the list', bytes: encodeListAnswer(listAnswer), value: listAnswer },
       { name: 'refusal', bytes: encodeRefusal('busy'), value: 'busy' },

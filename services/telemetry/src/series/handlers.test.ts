@@ -158,9 +158,9 @@ it('a gauge of a user adds up only on request, and a mean that nobody has chosen
     return [...answer.lines.map(({ name, values }) => `${name} ${values[0]?.toFixed(0)}`), ...describeFlaws(answer)];
   };
   expect(await describe({ by: 'machine,labels' })).toEqual(['a: disk=a 40', 'b: disk=a 30', 'a: disk=b 20']);
-  expect(await describe({ combine: 'mean' })).toEqual(['a 30', 'b 30']);
+  expect(await describe({ combine: 'mean' })).toEqual(['a 33', 'b 30']);
   expect(await describe({ combine: 'sum' })).toEqual(['a 50', 'b 30']);
-  expect(await describe({})).toEqual(['a 30', 'b 30', expect.stringContaining('shows the mean of several series')]);
+  expect(await describe({})).toEqual(['a 33', 'b 30', expect.stringContaining('shows the mean of several series')]);
 });
 
 it('the search finds a metric by a label, unless the machine hides the names that it has stored', async () => {

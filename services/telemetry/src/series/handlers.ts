@@ -25,7 +25,7 @@ import {
   type ValuesQuestion,
 } from './payloads.js';
 import type { RemovedMachine } from './removed-machines.js';
-import { type HistorySources, replicatedAnswerOf } from './replicated-series.js';
+import { type HistorySources, networkTimeMs, replicatedAnswerOf } from './replicated-series.js';
 import { readListQuery, readValuesQuery, type ValuesQuery } from './request.js';
 import { decodeValue, encodeValue } from './value-code.js';
 
@@ -104,7 +104,7 @@ async function chartOf(
 ): Promise<SeriesResponse> {
   const { clock, network, asker } = options;
   const { by = 'machine' } = query;
-  const nowMs = clock.now().wallMs - (clock.errorMs?.() ?? 0);
+  const nowMs = networkTimeMs(clock);
   const { question, limit } = readValuesQuery(query, audience.asked.length, nowMs);
   const unable = audience.unable.filter(({ id }) => audience.goneSinceMs(id) > question.range.fromMs);
   const endsAtMs = clock.now().monotonicMs + timeoutsMs.both;
@@ -130,7 +130,7 @@ async function chartOf(
     markIncomplete(collected, id, 'other-unit');
   }
   const addUp = (): Line[] => {
-    const totals = new LineTotals(question, unit);
+    const totals = new LineTotals(question, unit, nowMs);
     for (const [id, { lines }] of answers)
       for (const line of lines) totals.add({ ...line, name: lineKeyOf(by, id, line.name, audience) });
     return largestFirst(totals.lines, question, unit);
@@ -149,7 +149,7 @@ async function chartOf(
     ...ranking.filter(({ name }) => !chosen.includes(name)),
     ...[...answers.values()].flatMap(({ rest }) => rest ?? []),
   ];
-  const rest = restOf(others, question, unit);
+  const rest = restOf(others, question, unit, nowMs);
   const lines = ranking.filter(({ name }) => chosen.includes(name));
   const removed = query.node ? [] : (options.removedMachines?.() ?? []);
   const lacks = lacksOf(audience, { answers, missing: collected.missing }, removed, question.range);

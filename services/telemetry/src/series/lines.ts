@@ -1,6 +1,7 @@
 /** Combines series into the lines of a chart. A machine does so for its own series, and the asker for the machines' lines. */
-import { encodeLineName, groupBy, type SeriesMetricInfo } from '@starling/contract';
+import { encodeLineName, groupBy, minuteMs, type SeriesMetricInfo } from '@starling/contract';
 import { encodeUtf8, truncateText } from '@starling/gossip/format';
+import { type Coverage, isWhole, shareOf, unionOf, whole, wholeSpan } from './coverage.js';
 import { type Labels, valueOfLabel } from './label-filter.js';
 import { describeMetric } from './metric-traits.js';
 import { type Grouping, type Line, questionLimits, type ValuesQuestion } from './payloads.js';
@@ -29,53 +30,89 @@ export function commonestUnit(units: readonly string[]): string | undefined {
 
 interface Totals {
   series: number;
+  /** The sums of the values, each multiplied by its weight, or else the maxima. */
   readonly values: Float64Array;
   readonly weights: Float64Array;
+  /** The coverage of each step in which no series has existed throughout. */
+  readonly partial: Map<number, Coverage>;
 }
 
-function addValues({ values, weights }: Totals, added: Float64Array, weight: number, isMaximum: boolean): void {
-  for (let step = 0; step < added.length; step++) {
-    const value = added[step] as number;
-    if (Number.isNaN(value)) continue;
-    const before = values[step] as number;
-    values[step] = isMaximum && weights[step] !== 0 ? Math.max(before, value) : before + value * weight;
-    weights[step] = (weights[step] as number) + weight;
-  }
-}
-
-/** Adds lines up by their names. */
+/**
+ * Adds lines up by their names. A step of a sum is the mean of the momentary sums, over the time in which any of its series
+ * existed. In a mean, each series weighs as much as the time in which it existed.
+ */
 export class LineTotals {
   readonly #totals = new Map<string, Totals>();
-  readonly #operation: SeriesMetricInfo['combine'] | 'max';
+  readonly #operation: 'sum' | 'mean' | 'max';
+  readonly #isOfPeaks: boolean;
+  readonly #range: ValuesQuestion['range'];
+  /** The end of the present minute. A series that still exists covers the rest of its step, which must not weigh. */
+  readonly #untilMs: number;
 
-  constructor(question: ValuesQuestion, unit: string) {
+  /** @param nowMs the Unix time by the clock of most nodes */
+  constructor(question: ValuesQuestion, unit: string, nowMs: number) {
     const combination = combinationIn(question, unit);
     this.#operation = combination === 'mean' && question.statistic === 'max' ? 'max' : combination;
+    this.#isOfPeaks = question.statistic === 'max';
+    this.#range = question.range;
+    this.#untilMs = minuteMs * Math.ceil(nowMs / minuteMs);
   }
 
-  /** Ignores a line without any value. In a mean, a line weighs as much as the number of its series. */
-  add({ name, series, values }: Line): void {
+  /** Ignores a line without any value. */
+  add(line: Line): void {
+    const { name, series, values } = line;
     if (series === 0 || values.every(Number.isNaN)) return;
     const totals = this.#totals.get(name) ?? {
       series: 0,
       values: new Float64Array(values.length),
       weights: new Float64Array(values.length),
+      partial: new Map<number, Coverage>(),
     };
     this.#totals.set(name, totals);
     totals.series += series;
-    const weight = this.#operation === 'mean' ? series : 1;
-    addValues(totals, values, weight, this.#operation === 'max');
+    for (let step = 0; step < values.length; step++) if (!Number.isNaN(values[step])) this.#addStep(totals, line, step);
+  }
+
+  #addStep(totals: Totals, { series, values, partial, weights }: Line, step: number): void {
+    const value = values[step] as number;
+    const coverage = partial?.get(step);
+    const isFirst = totals.weights[step] === 0;
+    const count = this.#operation === 'mean' ? Math.max(1, weights?.[step] || series) : 1;
+    const weight = count * this.#shareOf(step, coverage);
+    const before = totals.values[step] as number;
+    totals.values[step] = this.#operation === 'max' && !isFirst ? Math.max(before, value) : before + value * weight;
+    totals.weights[step] = (totals.weights[step] as number) + weight;
+    const earlier = isFirst ? [] : totals.partial.get(step);
+    if (earlier === undefined) return;
+    const union = coverage && unionOf([...earlier, ...coverage]);
+    if (union === undefined || isWhole(union)) totals.partial.delete(step);
+    else totals.partial.set(step, union);
+  }
+
+  /** Returns the covered share of the time that has passed in a step. A peak counts in full, however short its series was. */
+  #shareOf(step: number, coverage: Coverage | undefined): number {
+    if (coverage === undefined || this.#isOfPeaks) return 1;
+    const { fromMs, stepMs } = this.#range;
+    const until = Math.max(1, Math.round((wholeSpan * (this.#untilMs - fromMs - step * stepMs)) / stepMs));
+    return Math.max(shareOf(coverage, until), 1 / wholeSpan) / shareOf(whole, until);
   }
 
   get lines(): Line[] {
-    return [...this.#totals].map(([name, { series, values, weights }]) => ({
-      name,
-      series,
-      values: values.map((value, step) => {
-        const weight = weights[step] as number;
-        return weight === 0 ? Number.NaN : this.#operation === 'mean' ? value / weight : value;
-      }),
-    }));
+    return [...this.#totals].map(([name, { series, values, weights, partial }]) => {
+      const shareIn = (step: number): number => this.#shareOf(step, partial.get(step));
+      const counts = weights.map((weight, step) => (weight === 0 ? series : weight / shareIn(step)));
+      const isMean = this.#operation === 'mean';
+      return {
+        name,
+        series,
+        values: values.map((value, step) => {
+          const weight = weights[step] as number;
+          return weight === 0 ? Number.NaN : value / (isMean ? weight : shareIn(step));
+        }),
+        ...(partial.size > 0 && { partial }),
+        ...(isMean && counts.some((count) => count !== series) && { weights: counts }),
+      };
+    });
   }
 }
 
@@ -85,8 +122,11 @@ export class LineTotals {
  */
 export function largestFirst(lines: readonly Line[], question: ValuesQuestion, unit: string): Line[] {
   const isSum = combinationIn(question, unit) === 'sum';
-  const sizeOf = ({ values }: Line): number => {
-    const known = values.filter((value) => !Number.isNaN(value)).map(Math.abs);
+  const sizeOf = ({ values, partial }: Line): number => {
+    const isArea = isSum && question.statistic === 'mean';
+    const known = values
+      .map((value, step) => Math.abs(value) * (isArea ? shareOf(partial?.get(step) ?? whole) : 1))
+      .filter((value) => !Number.isNaN(value));
     if (question.statistic === 'max') return known.reduce((a, b) => Math.max(a, b), 0);
     return known.reduce((a, b) => a + b, 0) / (isSum ? 1 : known.length);
   };
@@ -97,8 +137,8 @@ export function largestFirst(lines: readonly Line[], question: ValuesQuestion, u
 }
 
 /** Returns one line for all the given lines, or null if they have no value. */
-export function restOf(lines: readonly Line[], question: ValuesQuestion, unit: string): Line | null {
-  const totals = new LineTotals(question, unit);
+export function restOf(lines: readonly Line[], question: ValuesQuestion, unit: string, nowMs: number): Line | null {
+  const totals = new LineTotals(question, unit, nowMs);
   for (const line of lines) totals.add({ ...line, name: '' });
   return totals.lines[0] ?? null;
 }

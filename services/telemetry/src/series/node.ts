@@ -39,7 +39,7 @@ const settings = {
     'SERIES_LIMIT',
     '2000',
     readSeriesLimit,
-    'How many series of its machine, services and sites the node keeps for a year, rounded up to a multiple of 200. Each 200 take 3.6 MB of the data directory. Every member can ask for them. `0` keeps none.',
+    'How many series of its machine, services and sites the node keeps for a year, rounded up to a multiple of 200. Each 200 take 5.4 MB of the data directory. Every member can ask for them. `0` keeps none.',
   ),
 } as const;
 

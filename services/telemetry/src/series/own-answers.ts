@@ -1,5 +1,4 @@
 /** Answers questions from this node's store, one at a time, and within a quota of work for each asker. */
-import { combinationOf } from '@starling/contract';
 import { BoundedMap, limits, type NodeId, TokenBucket } from '@starling/gossip';
 import type { Scheduler } from '@starling/runtime';
 import type { Needs } from '../feature/needs.js';
@@ -15,10 +14,11 @@ import {
   type ValuesAnswer,
   type ValuesQuestion,
 } from './payloads.js';
-import { type HistorySources, readReplicated } from './replicated-series.js';
+import { type HistorySources, networkTimeMs, readReplicated } from './replicated-series.js';
 import { tiers } from './store/layout.js';
 import { levelOf, type StepRange } from './store/series-file.js';
 import type { SeriesStore, StoredSeries } from './store/series-store.js';
+import type { StepValues } from './store/step-totals.js';
 
 export interface OwnAnswersOptions extends HistorySources, Needs<'beginLongLoop'> {
   readonly self: NodeId;
@@ -110,30 +110,30 @@ export class OwnAnswers {
     const isChosen = await this.#choose(question, series);
     const replicated = await readReplicated(this.#options, this.#options.self, question);
     const unit = storedUnit ?? replicated[0]?.unit ?? '';
-    const chosen = new LineTotals(question, unit);
-    const rest = new LineTotals(question, unit);
+    const nowMs = networkTimeMs(this.#options.clock);
+    const chosen = new LineTotals(question, unit, nowMs);
+    const rest = new LineTotals(question, unit, nowMs);
     const names = new Set<string>();
-    const add = (labels: Labels, values: Float64Array): void => {
-      if (values.every(Number.isNaN)) return;
+    const add = (labels: Labels, steps: Pick<Line, 'values' | 'partial'>): void => {
+      if (steps.values.every(Number.isNaN)) return;
       const name = lineNameOf(labels, question.grouping);
       if (names.size < question.limit && isChosen(name)) names.add(name);
-      if (names.has(name)) chosen.add({ name, series: 1, values });
-      else rest.add({ name: '', series: 1, values });
+      if (names.has(name)) chosen.add({ name, series: 1, ...steps });
+      else rest.add({ name: '', series: 1, ...steps });
     };
     const earlier = new Map(replicated.map((found) => [found.id, found]));
     const unmeasured = new Uint8Array(question.range.steps);
-    const isZeroWhenAbsent = (question.combine ?? combinationOf(question.metric, unit)) === 'sum';
     let filledSteps = 0;
-    const visit = ({ id, entry }: StoredSeries, values: Float64Array, firstMeasuredStep: number): void => {
+    const visit = ({ id, entry }: StoredSeries, steps: StepValues, firstMeasuredStep: number): void => {
       // The replicated history is coarser, and would show a new series in steps in which the node has seen no such series.
-      values.set(earlier.get(id)?.values.subarray(0, firstMeasuredStep) ?? []);
+      steps.values.set(earlier.get(id)?.values.subarray(0, firstMeasuredStep) ?? []);
       if (earlier.has(id)) filledSteps = Math.max(filledSteps, firstMeasuredStep);
       earlier.delete(id);
-      add(entry.attributes, values);
+      add(entry.attributes, steps);
     };
     const { store } = this.#options;
-    await store.read(series, question.range, question.statistic, visit, { isZeroWhenAbsent, unmeasured });
-    for (const { labels, values } of earlier.values()) add(labels, values);
+    await store.read(series, question.range, question.statistic, visit, unmeasured);
+    for (const { labels, values } of earlier.values()) add(labels, { values });
     for (const { values } of replicated)
       for (let step = 0; step < filledSteps; step++) if (!Number.isNaN(values[step])) unmeasured[step] = 0;
     const sourcesOfRates = series.flatMap(({ entry }) => (entry.unit.endsWith('/s') ? entry.source : []));
@@ -151,9 +151,10 @@ export class OwnAnswers {
     if (chosen.length > 0) return (name) => chosen.includes(hashOfName(name));
     if (new Set(series.map(({ entry }) => lineNameOf(entry.attributes, grouping))).size <= limit) return () => true;
     const unit = series[0]?.entry.unit ?? '';
-    const totals = new LineTotals(question, unit);
-    await this.#options.store.read(series, rankingRangeOf(range), statistic, ({ entry }, values) =>
-      totals.add({ name: lineNameOf(entry.attributes, grouping), series: 1, values }),
+    const ranking = { ...question, range: rankingRangeOf(range) };
+    const totals = new LineTotals(ranking, unit, networkTimeMs(this.#options.clock));
+    await this.#options.store.read(series, ranking.range, statistic, ({ entry }, steps) =>
+      totals.add({ name: lineNameOf(entry.attributes, grouping), series: 1, ...steps }),
     );
     const largest: readonly Line[] = largestFirst(totals.lines, question, unit).slice(0, limit);
     return (name) => largest.length < limit || largest.some((line) => line.name === name);

@@ -1,6 +1,7 @@
 /** The payloads of questions about series, and of their answers (PROTOCOL 7.12). A decoder ignores what follows its last field. */
 import { minuteMs } from '@starling/contract';
-import { Reader, Writer } from '@starling/gossip/format';
+import { limits, Reader, Writer } from '@starling/gossip/format';
+import { type Coverage, type CoveredSpan, maxSpans, unionOf, wholeSpan, withinSpanLimit } from './coverage.js';
 import type { LabelCondition } from './label-filter.js';
 import type { Combination } from './metric-traits.js';
 import { decodeValue, encodeValue, maxCode } from './value-code.js';
@@ -51,6 +52,10 @@ export interface Line {
   readonly series: number;
   /** NaN stands for a step without a value. */
   readonly values: Float64Array;
+  /** The coverage of each step in which the line existed for only a part of the time. */
+  readonly partial?: ReadonlyMap<number, Coverage>;
+  /** In a mean, how many series each step has while the line exists. By default, each step has all series. */
+  readonly weights?: Float64Array;
 }
 
 const lackReasons = ['not-measured', 'limit'] as const;
@@ -186,9 +191,45 @@ export function encodeValuesAnswer({ unit, lines, rest, lacking = [] }: ValuesAn
   for (const { name, series, values } of lines) writeValues(writer.text(name).varint(series), values);
   writer.varint(rest?.series ?? 0);
   if (rest !== null) writeValues(writer, rest.values);
-  if (lacking.length > 0) writer.varint(lacking.length);
+  const all = rest === null ? lines : [...lines, rest];
+  if (lacking.length === 0 && all.every(({ partial, weights }) => !partial && !weights)) return writer.finish();
+  writer.varint(lacking.length);
   for (const { reason, first, count } of lacking) writer.u8(lackReasons.indexOf(reason)).varint(first).varint(count);
+  for (const line of all) {
+    const presence = encodePresence(line);
+    if (writer.length + presence.length > limits.maxAnswerBytes) break;
+    writer.bytes(presence);
+  }
   return writer.finish();
+}
+
+function encodePresence({ partial = new Map<number, Coverage>(), weights }: Line): Uint8Array {
+  const writer = new Writer().varint(partial.size);
+  for (const [step, coverage] of partial) {
+    const spans = withinSpanLimit(coverage);
+    writer.varint(step).varint(spans.length);
+    for (const [from, to] of spans) writer.varint(from).varint(to - from - 1);
+  }
+  writer.u8(Number(weights !== undefined));
+  if (weights !== undefined) writeValues(writer, weights);
+  return writer.finish();
+}
+
+/** A line without its presence covers each step wholly. */
+function withPresence(reader: Reader, line: Line): Line {
+  if (reader.remaining === 0) return line;
+  const steps = line.values.length;
+  const readSpan = (): CoveredSpan => {
+    const from = reader.varintUpTo(wholeSpan - 1);
+    return [from, from + 1 + reader.varintUpTo(wholeSpan - 1 - from)];
+  };
+  const readStep = (): [number, Coverage] => [
+    reader.varintUpTo(steps - 1),
+    unionOf(readList(reader, maxSpans, readSpan)),
+  ];
+  const partial = new Map(readList(reader, steps, readStep));
+  const weights = reader.varintUpTo(1) === 1 ? readValues(reader, steps) : undefined;
+  return { ...line, ...(partial.size > 0 && { partial }), ...(weights && { weights }) };
 }
 
 /** Returns null for a malformed answer. */
@@ -216,7 +257,12 @@ export function decodeValuesAnswer(
     const rest = series === 0 ? null : { name: '', series, values: readValues(reader, range.steps) };
     if (reader.remaining === 0) return { unit, lines, rest };
     const lacking = readList(reader, questionLimits.lackingSpans, () => readLackingSteps(reader, range.steps));
-    return { unit, lines, rest, lacking };
+    return {
+      unit,
+      lines: lines.map((line) => withPresence(reader, line)),
+      rest: rest && withPresence(reader, rest),
+      ...(lacking.length > 0 && { lacking }),
+    };
   });
 }
 

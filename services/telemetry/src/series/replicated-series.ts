@@ -28,6 +28,11 @@ const unitsOfChecks: ReadonlyMap<string, string> = new Map([
   ['starling.check.duration', 's'],
 ]);
 
+/** Returns the Unix time by the clock of most nodes, which all questions use. */
+export function networkTimeMs(clock: HistorySources['clock']): number {
+  return clock.now().wallMs - (clock.errorMs?.() ?? 0);
+}
+
 export async function readReplicated(
   { history, network, clock }: HistorySources,
   node: NodeId,
@@ -57,7 +62,7 @@ export async function replicatedAnswerOf(
 ): Promise<ValuesAnswer | null> {
   const found = await readReplicated(sources, node, question);
   const unit = found[0]?.unit ?? '';
-  const totals = new LineTotals(question, unit);
+  const totals = new LineTotals(question, unit, networkTimeMs(sources.clock));
   for (const { labels, values } of found)
     totals.add({ name: lineNameOf(labels, question.grouping), series: 1, values });
   const { lines } = totals;

@@ -51,7 +51,7 @@ export class VirtualStore {
   ): Promise<Record<string, (number | null)[]>> {
     const found: Record<string, (number | null)[]> = {};
     const range = { fromMs: startMs, stepMs: stepMinutes * minuteMs, steps };
-    await this.store.read([...this.store.series], range, statistic, ({ entry }, values) => {
+    await this.store.read([...this.store.series], range, statistic, ({ entry }, { values }) => {
       found[entry.attributes['service'] ?? ''] = Array.from(values, (value) =>
         Number.isNaN(value) ? null : Number(value.toPrecision(3)),
       );

@@ -2,22 +2,24 @@
  * The format of the files `series-0` to `series-9`, which every later release must read.
  *
  *     file  = 200 entries of 512 bytes | 1,500 rows of minutes | 1,520 rows of half hours | 400 rows of days
+ *             | a block of 512 bytes for each row (coverage-block.ts)
  *     entry = u32 CRC-32 | u32 first sequence | u8 flags | text name | text unit | text source | u8 count | labels
  *     row   = u32 CRC-32 | u32 sequence | u32 interval | u32 seconds | 8 zero bytes | 200 cells
  *     cell  = 20 bits mean | 20 bits maximum (value-code.ts)
  *
+ * A mean covers only the time in which its series existed.
  * A cell without a mean, but with a maximum, marks a series that existed in the interval and had no value.
  * Entry n names the series of cell n. The file has no header, and each entry and each row has its own checksum, so damage
  * costs only the damaged part. A row holds one interval of all series, so a minute changes one kilobyte of the file.
  */
 import { crc32 } from 'node:zlib';
-import { combinationOf } from '@starling/contract';
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
 import { missingCode } from '../value-code.js';
 
 export const slotsPerFile = 200;
 export const entryBytes = 512;
 export const rowBytes = 1_024;
+export const coverageBlockBytes = 512;
 const rowHeaderBytes = 24;
 const cellBytes = 5;
 const entryHeaderBytes = 8;
@@ -35,15 +37,18 @@ export function positionOfTier(level: number): number {
   return tiers.slice(0, level).reduce((position, { rows }) => position + rows * rowBytes, slotsPerFile * entryBytes);
 }
 
-export const fileBytes = positionOfTier(tiers.length);
+export function positionOfCoverages(level: number): number {
+  const blocks = tiers.slice(0, level).reduce((sum, { rows }) => sum + rows, 0);
+  return positionOfTier(tiers.length) + blocks * coverageBlockBytes;
+}
+
+export const fileBytes = positionOfCoverages(tiers.length);
 
 export interface SeriesDefinition {
   readonly name: string;
   readonly attributes: Readonly<Record<string, string>>;
   readonly unit: string;
   readonly source: string;
-  /** True for an amount or a rate, whose mean in a row counts the time of its absence as zero. */
-  readonly isZeroWhenAbsent: boolean;
 }
 
 export interface Entry extends SeriesDefinition {
@@ -60,19 +65,15 @@ export interface RowHeader {
   readonly seconds: number;
 }
 
-const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+export const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 
-function seal(block: Uint8Array): Uint8Array {
+export function seal(block: Uint8Array): Uint8Array {
   viewOf(block).setUint32(0, crc32(block.subarray(4)));
   return block;
 }
 
-function isIntact(block: Uint8Array): boolean {
+export function isIntact(block: Uint8Array): boolean {
   return viewOf(block).getUint32(0) === crc32(block.subarray(4));
-}
-
-export function addsUp(name: string, unit: string): boolean {
-  return combinationOf(name, unit) === 'sum';
 }
 
 /** Returns the name under which a source is stored. */
@@ -81,16 +82,9 @@ export function storedSourceOf(source: string): string {
 }
 
 /** Returns null if the name and the labels do not fit. */
-export function encodeEntry({
-  firstSequence,
-  isZeroWhenAbsent,
-  name,
-  unit,
-  source,
-  attributes,
-}: Entry): Uint8Array | null {
+export function encodeEntry({ firstSequence, name, unit, source, attributes }: Entry): Uint8Array | null {
   const labels = Object.entries(attributes);
-  const writer = new Writer().u8(Number(isZeroWhenAbsent)).text(name).text(unit).text(source).u8(labels.length);
+  const writer = new Writer().u8(0).text(name).text(unit).text(source).u8(labels.length);
   for (const [key, value] of labels) writer.text(key).text(value);
   if (writer.length > entryBytes - entryHeaderBytes) return null;
   const block = new Uint8Array(entryBytes);
@@ -108,14 +102,7 @@ export function decodeEntry(block: Uint8Array): Entry | null {
   reader.u8();
   const head = { name: text(), unit: text(), source: text() };
   const attributes = Object.fromEntries(Array.from({ length: reader.u8() }, () => [text(), text()] as const));
-  return reader.failed
-    ? null
-    : {
-        ...head,
-        attributes,
-        isZeroWhenAbsent: addsUp(head.name, head.unit),
-        firstSequence: viewOf(block).getUint32(4),
-      };
+  return reader.failed ? null : { ...head, attributes, firstSequence: viewOf(block).getUint32(4) };
 }
 
 /** @param codesOf returns the codes of a slot's mean and maximum, or null if the slot has no value */

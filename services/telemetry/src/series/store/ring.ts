@@ -3,9 +3,11 @@
  * So a wrong clock adds rows with wrong times, and selects no row to overwrite.
  */
 import type { BlockFile, BlockWrite } from '../../feature/block-storage.js';
-import { decodeRowHeader, positionOfTier, rowBytes, type RowHeader, tiers } from './layout.js';
+import { decodeCoverageBlock, encodeCoverageBlock } from './coverage-block.js';
+import { coverageBlockBytes, decodeRowHeader, positionOfCoverages, positionOfTier, rowBytes, tiers } from './layout.js';
+import type { Row } from './open-interval.js';
 
-export type RowVisitor = (row: Uint8Array, header: RowHeader) => void;
+export type RowVisitor = (row: Row) => void;
 
 const rowsPerRead = 128;
 /** While the disk rejects writes, this many rows wait in memory. That is four hours of minutes. */
@@ -17,16 +19,18 @@ export class Ring {
   sequence = 0;
   readonly #file: BlockFile;
   readonly #position: number;
+  readonly #coveragesPosition: number;
   /** The interval of each row, or 0, so that a read can skip most of the file. */
   readonly #intervals: Uint32Array;
   /** The rows that are not on the disk yet, by index, oldest first. */
-  readonly #unsaved = new Map<number, Uint8Array>();
+  readonly #unsaved = new Map<number, Row>();
   #next = 0;
 
   constructor(file: BlockFile, level: 0 | 1 | 2) {
     this.stepMs = tiers[level].stepMs;
     this.#file = file;
     this.#position = positionOfTier(level);
+    this.#coveragesPosition = positionOfCoverages(level);
     this.#intervals = new Uint32Array(tiers[level].rows);
   }
 
@@ -34,13 +38,14 @@ export class Ring {
   load(visit: RowVisitor): Promise<void> {
     return this.#scan(
       () => true,
-      (row, header, index) => {
+      (row, index) => {
+        const { header } = row;
         this.#intervals[index] = header.interval;
         if (header.sequence > this.sequence) {
           this.sequence = header.sequence;
           this.#next = (index + 1) % this.#intervals.length;
         }
-        visit(row, header);
+        visit(row);
       },
     );
   }
@@ -53,7 +58,8 @@ export class Ring {
     return this.#intervals.some((interval) => interval > 0 && interval * this.stepMs < unixMs);
   }
 
-  append(row: Uint8Array, { sequence, interval }: RowHeader): void {
+  append(row: Row): void {
+    const { sequence, interval } = row.header;
     this.#intervals[this.#next] = interval;
     this.#unsaved.set(this.#next, row);
     this.#next = (this.#next + 1) % this.#intervals.length;
@@ -64,8 +70,15 @@ export class Ring {
   /** Returns the unsaved rows, and the function to call once they are on the disk. */
   takeWrites(): { readonly writes: BlockWrite[]; readonly onSaved: () => void } {
     const rows = [...this.#unsaved];
+    const coverages = rows.flatMap(([index, { header, partial }]) => {
+      const position = this.#coveragesPosition + index * coverageBlockBytes;
+      return partial.size === 0 ? [] : { position, bytes: encodeCoverageBlock(header.sequence, partial) };
+    });
     return {
-      writes: rows.map(([index, bytes]) => ({ position: this.#position + index * rowBytes, bytes })),
+      writes: [
+        ...rows.map(([index, { bytes }]) => ({ position: this.#position + index * rowBytes, bytes })),
+        ...coverages,
+      ],
       onSaved: () => rows.forEach(([index]) => this.#unsaved.delete(index)),
     };
   }
@@ -76,25 +89,32 @@ export class Ring {
     const isInRange = (interval: number): boolean => interval * stepMs >= fromMs && interval * stepMs < toMs;
     return this.#scan(
       (first) => this.#intervals.subarray(first, first + rowsPerRead).some(isInRange),
-      (row, header) => header.sequence <= sequence && isInRange(header.interval) && visit(row, header),
+      (row) => row.header.sequence <= sequence && isInRange(row.header.interval) && visit(row),
     );
   }
 
-  async #scan(
-    isWanted: (firstIndex: number) => boolean,
-    visit: (row: Uint8Array, header: RowHeader, index: number) => unknown,
-  ): Promise<void> {
+  async #scan(isWanted: (firstIndex: number) => boolean, visit: (row: Row, index: number) => unknown): Promise<void> {
     const unsaved = new Map(this.#unsaved);
     const buffer = new Uint8Array(rowsPerRead * rowBytes);
+    const blocks = new Uint8Array(rowsPerRead * coverageBlockBytes);
     for (let first = 0; first < this.#intervals.length; first += rowsPerRead) {
       if (!isWanted(first)) continue;
       const count = Math.min(rowsPerRead, this.#intervals.length - first);
       await this.#file.read(this.#position + first * rowBytes, buffer.subarray(0, count * rowBytes));
+      const blocksPosition = this.#coveragesPosition + first * coverageBlockBytes;
+      await this.#file.read(blocksPosition, blocks.subarray(0, count * coverageBlockBytes));
       for (let offset = 0; offset < count; offset++) {
-        const row = unsaved.get(first + offset) ?? buffer.subarray(offset * rowBytes, (offset + 1) * rowBytes);
-        const header = decodeRowHeader(row);
-        if (header !== null) visit(row, header, first + offset);
+        const row = unsaved.get(first + offset) ?? rowAt(buffer, blocks, offset);
+        if (row !== null) visit(row, first + offset);
       }
     }
   }
+}
+
+function rowAt(rows: Uint8Array, blocks: Uint8Array, index: number): Row | null {
+  const bytes = rows.subarray(index * rowBytes, (index + 1) * rowBytes);
+  const header = decodeRowHeader(bytes);
+  if (header === null) return null;
+  const block = blocks.subarray(index * coverageBlockBytes, (index + 1) * coverageBlockBytes);
+  return { bytes, header, partial: decodeCoverageBlock(block, header.sequence) };
 }

@@ -3,10 +3,10 @@
  * memory. A start rebuilds the open half hour and day from the finer rows, so they need no writes of their own.
  */
 import type { BlockFile } from '../../feature/block-storage.js';
+import { shareOf, whole, type Window } from '../coverage.js';
 import { decodeValue } from '../value-code.js';
 import {
   decodeEntry,
-  decodeRowHeader,
   encodeEntry,
   type Entry,
   entryBytes,
@@ -14,14 +14,13 @@ import {
   isUnknown,
   maximumCodeAt,
   meanCodeAt,
-  type RowHeader,
   type SeriesDefinition,
   slotsPerFile,
   tiers,
 } from './layout.js';
-import { OpenInterval } from './open-interval.js';
+import { coveredSecondsOf, OpenInterval, type Row } from './open-interval.js';
 import { Ring } from './ring.js';
-import { type ReadOptions, type Statistic, type StepRange, StepTotals } from './step-totals.js';
+import { type Statistic, type StepRange, StepTotals } from './step-totals.js';
 
 export interface SlotSeries extends Entry {
   readonly slot: number;
@@ -29,7 +28,7 @@ export interface SlotSeries extends Entry {
   lastSequence: number;
 }
 
-export type { ReadOptions, Statistic, StepRange };
+export type { Statistic, StepRange };
 
 interface Tier {
   readonly ring: Ring;
@@ -43,7 +42,6 @@ export class SeriesFile {
   readonly #unsavedEntries = new Map<number, Uint8Array>();
   /** The sequence of the open minute. */
   #sequence = 1;
-  #surveyedBeforeSeconds = 0;
 
   constructor(file: BlockFile) {
     this.#file = file;
@@ -68,15 +66,16 @@ export class SeriesFile {
 
   async #loadTier(level: 0 | 1 | 2, all: readonly SlotSeries[]): Promise<void> {
     const rolledUpTo = this.#tiers[level + 1]?.ring.sequence ?? Number.POSITIVE_INFINITY;
-    const unrolled: [Uint8Array, RowHeader][] = [];
-    await this.#tiers[level].ring.load((row, header) => {
-      if (header.sequence > rolledUpTo) unrolled.push([row.slice(), header]);
+    const unrolled: Row[] = [];
+    await this.#tiers[level].ring.load((row) => {
+      const { bytes, header } = row;
+      if (header.sequence > rolledUpTo) unrolled.push({ ...row, bytes: bytes.slice() });
       for (const series of all)
-        if (header.sequence > series.lastSequence && hasValue(row, header, series))
+        if (header.sequence > series.lastSequence && hasValue(bytes, header, series))
           series.lastSequence = header.sequence;
     });
-    unrolled.sort(([, a], [, b]) => a.sequence - b.sequence);
-    for (const [row, header] of unrolled) this.#rollUp(level, row, header);
+    unrolled.sort((a, b) => a.header.sequence - b.header.sequence);
+    for (const row of unrolled) this.#rollUp(level, row);
   }
 
   /** Returns for how many minutes of recording the series has had no value. The wall clock has no part in this. */
@@ -112,17 +111,16 @@ export class SeriesFile {
     open.sequence = this.#sequence;
     open.interval = minute;
     open.seconds += seconds;
-    this.#surveyedBeforeSeconds = open.surveyedSeconds;
-    open.surveyedSeconds += surveyedSeconds;
+    if (surveyedSeconds > 0) open.addPart({ from: open.partsEndMs, to: open.partsEndMs + 1_000 * surveyedSeconds });
   }
 
   addPresence({ slot }: SlotSeries, seconds: number): void {
     this.#tiers[0].open.addPresence(slot, seconds);
   }
 
-  /** Counts a series as present in the open minute before the latest measurement. */
+  /** Counts a series as present in the whole open minute. */
   addPastPresence(series: SlotSeries): void {
-    this.addPresence(series, this.#surveyedBeforeSeconds);
+    this.addPresence(series, Number.POSITIVE_INFINITY);
   }
 
   hasValueInMinute({ slot }: SlotSeries): boolean {
@@ -140,43 +138,48 @@ export class SeriesFile {
     this.#sequence += 1;
   }
 
-  #rowOf(open: OpenInterval): Uint8Array {
-    return open.toRow(
-      (slot) => this.slots[slot]?.isZeroWhenAbsent === true,
-      (slot) => this.slots[slot] !== undefined && this.isRecent(this.slots[slot]),
-    );
+  /** @param window the Unix times that the row stands for */
+  #rowOf(level: number, window: Window): Row {
+    const { ring, open } = this.#tiers[level] as Tier;
+    const mayExist = (slot: number): boolean => this.slots[slot] !== undefined && this.isRecent(this.slots[slot]);
+    // The complete measurements of a minute stand for that whole minute.
+    return level === 0
+      ? open.toRow({ from: 0, to: open.partsEndMs }, false, mayExist)
+      : open.toRow(window, ring.sequence === 0, mayExist);
   }
 
   #close(level: number): void {
     const { ring, open } = this.#tiers[level] as Tier;
-    const row = this.#rowOf(open);
-    const header = decodeRowHeader(row) as RowHeader;
+    const row = this.#rowOf(level, windowOf(open.interval, ring));
+    const { seconds, interval } = row.header;
     open.clear();
     // Each step of the clock ends an interval. If every short piece got a row, a clock that keeps jumping between two days
     // would replace the whole year within hours.
-    const isSplinter = level > 0 && 1_000 * header.seconds < ring.stepMs / 4 && ring.has(header.interval);
-    if (!isSplinter) ring.append(row, header);
-    this.#rollUp(level, row, header);
+    const isSplinter = level > 0 && 1_000 * seconds < ring.stepMs / 4 && ring.has(interval);
+    if (!isSplinter) ring.append(row);
+    this.#rollUp(level, row);
   }
 
   /** Adds a row to the open interval of the next coarser tier. */
-  #rollUp(level: number, row: Uint8Array, header: RowHeader): void {
+  #rollUp(level: number, { bytes, header, partial }: Row): void {
     const coarser = this.#tiers[level + 1];
     if (coarser === undefined) return;
     const { open, ring } = coarser;
-    const interval = Math.floor((header.interval * (this.#tiers[level] as Tier).ring.stepMs) / ring.stepMs);
+    const window = windowOf(header.interval, (this.#tiers[level] as Tier).ring);
+    const interval = Math.floor(window.from / ring.stepMs);
     if (open.seconds > 0 && open.interval !== interval) this.#close(level + 1);
     open.sequence = header.sequence;
     open.interval = interval;
     open.seconds += header.seconds;
-    open.surveyedSeconds += header.seconds;
+    open.addPart(window, partial);
     for (const series of this.slots) {
       if (series === undefined) continue;
       const { slot } = series;
-      if (isUnknown(row, header, series)) open.addPresence(slot, header.seconds);
-      if (!hasValue(row, header, series)) continue;
-      open.addPresence(slot, header.seconds);
-      open.add(slot, decodeValue(meanCodeAt(row, slot)), decodeValue(maximumCodeAt(row, slot)), header.seconds);
+      const isKnown = hasValue(bytes, header, series);
+      if (isKnown || isUnknown(bytes, header, series)) open.addPresence(slot);
+      if (!isKnown) continue;
+      const seconds = coveredSecondsOf(header.seconds, window, shareOf(partial.get(slot) ?? whole));
+      open.add(slot, decodeValue(meanCodeAt(bytes, slot)), decodeValue(maximumCodeAt(bytes, slot)), seconds);
     }
   }
 
@@ -198,20 +201,22 @@ export class SeriesFile {
   async read(wanted: readonly SlotSeries[], range: StepRange, statistic: Statistic): Promise<StepTotals> {
     const { fromMs, stepMs, steps } = range;
     const totals = new StepTotals(wanted, range, statistic);
-    const addRow = (row: Uint8Array, header: RowHeader, rowStepMs: number): void => {
-      const step = Math.floor((header.interval * rowStepMs - fromMs) / stepMs);
-      if (step >= 0 && step < steps) totals.addRow(step, row, header, rowStepMs);
-    };
     const level = levelOf(range);
-    for (const { open, ring } of this.#tiers.slice(0, level + 1)) {
-      const row = open.seconds > 0 ? this.#rowOf(open) : null;
-      if (row !== null) addRow(row, decodeRowHeader(row) as RowHeader, ring.stepMs);
+    for (const [finer, { open, ring }] of this.#tiers.slice(0, level + 1).entries()) {
+      if (open.seconds === 0) continue;
+      // An open half hour or day ends where the open interval of the finer tier begins.
+      const window = { ...windowOf(open.interval, ring), ...(finer > 0 && { to: open.partsEndMs }) };
+      totals.addRow(this.#rowOf(finer, window), window);
     }
     const { ring } = this.#tiers[level];
-    await ring.read(fromMs, fromMs + steps * stepMs, (row, header) => addRow(row, header, ring.stepMs));
+    await ring.read(fromMs, fromMs + steps * stepMs, (row) => totals.addRow(row, windowOf(row.header.interval, ring)));
     totals.hasEarlierRows = ring.hasRowBefore(fromMs);
     return totals;
   }
+}
+
+function windowOf(interval: number, { stepMs }: Ring): Window {
+  return { from: interval * stepMs, to: (interval + 1) * stepMs };
 }
 
 /** Returns the coarsest tier whose rows each lie within one step of the range. */

@@ -42,6 +42,21 @@ it('a restart loses nothing, and a power cut less than five minutes, at each res
   expect((await machine.values(1, 80))['db']?.slice(41, 76)).toEqual(Array(35).fill(200));
 });
 
+it('a new, paused or deleted series shows only its own values, at each resolution and after a restart', async () => {
+  const machine = await new VirtualStore().start();
+  await machine.run(1_000, () => [usage('old', 7), usage('paused', 30)], minuteMs);
+  await machine.run(20.5, () => [usage('old', 7)]);
+  await machine.run(0.5, () => [usage('paused', 30), usage('new', 200)]);
+  await machine.store.close();
+  await machine.start();
+  await machine.run(500, () => [usage('paused', 30), usage('new', 200)], minuteMs);
+  for (const stepMinutes of [1, 5, 30, 120, 1_440]) {
+    const lines = Object.entries(await machine.values(stepMinutes, Math.ceil(1_500 / stepMinutes)));
+    const shown = lines.map(([name, values]) => [name, ...new Set(values.filter((value) => value !== null))].join(' '));
+    expect(shown).toEqual(['old 7', 'paused 30', 'new 200']);
+  }
+});
+
 it('the files keep a year of days, and do not grow', async () => {
   const machine = await new VirtualStore().start();
   await machine.run(370 * 1_440, () => [usage('db', 5)], 240 * minuteMs);
@@ -107,7 +122,7 @@ it('values wait in memory while the disk is full, and are saved afterwards', asy
 it.each([
   [1e6, 0, 'no-room'],
   [16 * 2 ** 20, 200, 'no-room'],
-  [64e6, 1_000, 'no-room'],
+  [64e6, 600, 'no-room'],
   [1e9, 2_000, 'limit'],
 ])('a volume of %i bytes keeps %i series, and the rest is a gap', async (diskBytes, kept, refusal) => {
   const machine = new VirtualStore();

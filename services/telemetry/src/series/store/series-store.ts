@@ -3,18 +3,11 @@ import { groupBy } from '@starling/contract';
 import { metricId, type Now } from '@starling/gossip';
 import type { BlockStorage } from '../../feature/block-storage.js';
 import { type MeasurementGaps, noGaps, type RecordedValue } from '../series.js';
-import {
-  addsUp,
-  encodeEntry,
-  fileBytes,
-  minuteMs,
-  type SeriesDefinition,
-  slotsPerFile,
-  storedSourceOf,
-} from './layout.js';
+import { encodeEntry, fileBytes, minuteMs, type SeriesDefinition, slotsPerFile, storedSourceOf } from './layout.js';
 import { Losses } from './losses.js';
 import { chooseReplaced } from './room.js';
-import { type ReadOptions, SeriesFile, type SlotSeries, type Statistic, type StepRange } from './series-file.js';
+import { SeriesFile, type SlotSeries, type Statistic, type StepRange } from './series-file.js';
+import type { StepValues } from './step-totals.js';
 
 export const maxSeries = 2_000;
 export const seriesFiles = { name: 'series-0', maxBytes: fileBytes, content: 'series of this machine' } as const;
@@ -158,13 +151,16 @@ export class SeriesStore {
     for (const { file, entry } of new Set([...stored, ...awaited])) file.addPresence(entry, surveyedSeconds);
   }
 
-  /** Calls `visit` with the values of each series. NaN stands for a step without a value. Rejects if a file cannot be read. */
+  /**
+   * Calls `visit` with the values of each series. Rejects if a file cannot be read.
+   * @param unmeasured gets a 1 for each step in which the node did not measure, or a wanted series had no value
+   */
   async read(
     wanted: readonly StoredSeries[],
     range: StepRange,
     statistic: Statistic,
-    visit: (series: StoredSeries, values: Float64Array, firstMeasuredStep: number) => void,
-    { isZeroWhenAbsent, unmeasured }: ReadOptions = {},
+    visit: (series: StoredSeries, values: StepValues, firstMeasuredStep: number) => void,
+    unmeasured?: Uint8Array,
   ): Promise<void> {
     for (const [file, ofFile] of groupBy(wanted, (series) => series.file)) {
       // A series may have lost its slot while an earlier file was read.
@@ -174,7 +170,7 @@ export class SeriesStore {
         range,
         statistic,
       );
-      present.forEach((series, i) => visit(series, totals.valuesOf(i, isZeroWhenAbsent), totals.firstMeasuredStep));
+      present.forEach((series, i) => visit(series, totals.valuesOf(i), totals.firstMeasuredStep));
       if (unmeasured !== undefined) totals.markUnmeasured(unmeasured, this.#wallMs, file === this.#files.get(0));
     }
   }
@@ -225,9 +221,8 @@ export class SeriesStore {
     const refusal = this.#files.size < this.#maxFiles ? 'no-room' : 'limit';
     if ((this.#refusedUntilMs.get(recorded.source) ?? 0) > nowMs) return this.#refuse(recorded, refusal);
     const { name, attributes } = recorded.metric;
-    const isZeroWhenAbsent = addsUp(name, recorded.unit);
     const source = storedSourceOf(recorded.source);
-    const definition: SeriesDefinition = { name, attributes, unit: recorded.unit, source, isZeroWhenAbsent };
+    const definition: SeriesDefinition = { name, attributes, unit: recorded.unit, source };
     if (encodeEntry({ ...definition, firstSequence: 0 }) === null) {
       this.#byValue.set(recorded, null);
       return this.#refuse(recorded, this.#refusal ?? 'long-labels');

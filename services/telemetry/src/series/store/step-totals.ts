@@ -2,8 +2,11 @@
  * Adds up stored rows into the steps of a chart. A day of 200 series has 288,000 values, so the loops here are small and
  * use only typed arrays, which lets V8 compile them within the first rows.
  */
+import { type Coverage, isWhole, joinCoverages, shareOf, whole, type Window } from '../coverage.js';
 import { decodeValue, missingCode } from '../value-code.js';
-import { type Entry, maximumCodeAt, meanCodeAt, type RowHeader } from './layout.js';
+import type { PartialSlots } from './coverage-block.js';
+import { type Entry, maximumCodeAt, meanCodeAt } from './layout.js';
+import { coveredSecondsOf, type Row } from './open-interval.js';
 
 export type Statistic = 'mean' | 'max';
 
@@ -14,11 +17,17 @@ export interface StepRange {
   readonly steps: number;
 }
 
-export interface ReadOptions {
-  /** Whether a series counts as zero while it is absent, as in a sum. By default, that is so for amounts and rates. */
-  readonly isZeroWhenAbsent?: boolean;
-  /** Gets a 1 for each step in which the node did not measure, or a wanted series had no value. */
-  readonly unmeasured?: Uint8Array;
+export interface StepValues {
+  /** The mean or the maximum of the time in which the series existed. NaN stands for a step without a value. */
+  readonly values: Float64Array;
+  /** The coverage of each step that has a value, if the series existed for only a part of that step. */
+  readonly partial: ReadonlyMap<number, Coverage>;
+}
+
+interface AddedRow extends Window {
+  /** Has a 1 for each wanted series that existed in the row. */
+  readonly present: Uint8Array;
+  readonly partial: PartialSlots;
 }
 
 /** A step counts as measured if it lacks less than both: a restart of the node, and a twentieth of the step. */
@@ -30,7 +39,6 @@ export class StepTotals {
   /** True if the file has rows from before the range. */
   hasEarlierRows = false;
   readonly #range: StepRange;
-  readonly #wanted: readonly WantedSeries[];
   readonly #isMaximum: boolean;
   /** The weighted sums or the maxima. The values of one step lie side by side, as they do in a row. */
   readonly #totals: Float64Array;
@@ -40,17 +48,19 @@ export class StepTotals {
   /** The Unix time at which the measurements of the range begin. */
   #firstMs = Number.POSITIVE_INFINITY;
   readonly #measuredSeconds: Float64Array;
+  /** The rows of each step, sorted by time. */
+  readonly #rows: AddedRow[][];
   readonly #slots: Uint8Array;
   readonly #firstSequences: Uint32Array;
 
   constructor(wanted: readonly WantedSeries[], range: StepRange, statistic: Statistic) {
     const { steps } = range;
     this.#range = range;
-    this.#wanted = wanted;
     this.#isMaximum = statistic === 'max';
     this.#totals = new Float64Array(wanted.length * steps).fill(this.#isMaximum ? Number.NEGATIVE_INFINITY : 0);
     this.#weights = new Float32Array(wanted.length * steps);
     this.#measuredSeconds = new Float64Array(steps);
+    this.#rows = Array.from({ length: steps }, () => []);
     this.#slots = Uint8Array.from(wanted, ({ slot }) => slot);
     this.#firstSequences = Uint32Array.from(wanted, ({ firstSequence }) => firstSequence);
   }
@@ -61,22 +71,33 @@ export class StepTotals {
     return step === -1 ? this.#measuredSeconds.length : step;
   }
 
-  addRow(step: number, row: Uint8Array, { sequence, seconds, interval }: RowHeader, rowStepMs: number): void {
-    this.#firstMs = Math.min(this.#firstMs, (interval + 1) * rowStepMs - 1_000 * seconds);
+  /** @param window the Unix times that the row stands for */
+  addRow({ bytes, header, partial }: Row, window: Window): void {
+    const step = Math.floor((window.from - this.#range.fromMs) / this.#range.stepMs);
+    const rows = this.#rows[step];
+    if (rows === undefined) return;
+    this.#firstMs = Math.min(this.#firstMs, window.to - 1_000 * header.seconds);
     const totals = this.#totals;
     const weights = this.#weights;
     const slots = this.#slots;
-    this.#measuredSeconds[step] = (this.#measuredSeconds[step] as number) + seconds;
+    const present = new Uint8Array(slots.length);
+    rows.push({ ...window, present, partial });
+    if (window.from < (rows.at(-2)?.from ?? 0)) rows.sort((a, b) => a.from - b.from);
+    this.#measuredSeconds[step] = (this.#measuredSeconds[step] as number) + header.seconds;
     for (let i = 0, at = step * slots.length; i < slots.length; i++, at++) {
-      const meanCode = meanCodeAt(row, slots[i] as number);
-      if (sequence < (this.#firstSequences[i] as number)) continue;
+      const slot = slots[i] as number;
+      if (header.sequence < (this.#firstSequences[i] as number) || maximumCodeAt(bytes, slot) === missingCode) continue;
+      present[i] = 1;
+      const coverage = partial.size === 0 ? undefined : partial.get(slot);
+      const seconds = coverage ? coveredSecondsOf(header.seconds, window, shareOf(coverage)) : header.seconds;
+      const meanCode = meanCodeAt(bytes, slot);
       if (meanCode === missingCode) {
-        if (maximumCodeAt(row, slots[i] as number) !== missingCode) this.#addUnknown(at, seconds);
+        this.#addUnknown(at, seconds);
         continue;
       }
       weights[at] = (weights[at] as number) + seconds;
       totals[at] = this.#isMaximum
-        ? Math.max(totals[at] as number, decodeValue(maximumCodeAt(row, slots[i] as number)))
+        ? Math.max(totals[at] as number, decodeValue(maximumCodeAt(bytes, slot)))
         : (totals[at] as number) + decodeValue(meanCode) * seconds;
     }
   }
@@ -86,20 +107,34 @@ export class StepTotals {
     unknown[at] = (unknown[at] as number) + seconds;
   }
 
-  /** Returns the values of one wanted series, with NaN where nothing is known. */
-  valuesOf(
-    index: number,
-    isZeroWhenAbsent: boolean = (this.#wanted[index] as WantedSeries).isZeroWhenAbsent,
-  ): Float64Array {
+  /** Returns the values of one wanted series. */
+  valuesOf(index: number): StepValues {
     const values = new Float64Array(this.#measuredSeconds.length).fill(Number.NaN);
+    const partial = new Map<number, Coverage>();
+    const firstStep = this.hasEarlierRows ? -1 : this.firstMeasuredStep;
     for (let step = 0, at = index; step < values.length; step++, at += this.#slots.length) {
       const weight = this.#weights[at] as number;
       if (weight === 0) continue;
-      const presentSeconds = weight + (this.#unknownSeconds?.[at] ?? 0);
-      const share = isZeroWhenAbsent ? presentSeconds / (this.#measuredSeconds[step] as number) : 1;
-      values[step] = (this.#totals[at] as number) * (this.#isMaximum ? 1 : share / weight);
+      values[step] = (this.#totals[at] as number) / (this.#isMaximum ? 1 : weight);
+      const isThroughout = step !== firstStep && this.#existsThroughout(index, step);
+      const coverage = isThroughout ? whole : this.#coverageOf(index, step, step === firstStep);
+      if (!isWhole(coverage)) partial.set(step, coverage);
     }
-    return values;
+    return { values, partial };
+  }
+
+  #existsThroughout(index: number, step: number): boolean {
+    const slot = this.#slots[index] as number;
+    for (const { present, partial } of this.#rows[step] ?? [])
+      if (present[index] === 0 || (partial.size > 0 && partial.has(slot))) return false;
+    return true;
+  }
+
+  #coverageOf(index: number, step: number, isFirst: boolean): Coverage {
+    const from = this.#range.fromMs + step * this.#range.stepMs;
+    const coverageIn = ({ present, partial }: AddedRow): Coverage | undefined =>
+      present[index] === 1 ? (partial.get(this.#slots[index] as number) ?? whole) : undefined;
+    return joinCoverages({ from, to: from + this.#range.stepMs }, this.#rows[step] ?? [], coverageIn, isFirst);
   }
 
   /**
