@@ -243,6 +243,27 @@ export class RecordedEngine {
     this.#show(this.#list.filter(({ Id }) => Id !== container?.Id));
   }
 
+  /** Starts a further container of a service, and returns its id. */
+  addReplica(service: string): string {
+    const number = this.#machine.nextNumber();
+    const original = recordedAnswers[0]?.list?.find((listed) => serviceOf(listed) === service) as Listed;
+    const Id = `${number}`.padEnd(64, 'e');
+    const name = `shop-${service}-${number}`;
+    const Labels = { ...original.Labels, 'com.docker.compose.container-number': `${number}` };
+    const NetworkSettings = { Networks: { shop_default: { IPAddress: `172.18.${number >> 8}.${number & 255}` } } };
+    const container = { ...original, Id, Names: [`/${name}`], Labels, NetworkSettings };
+    this.#emit({ Type: 'container', Action: 'start', Actor: { ID: Id, Attributes: { ...Labels, name } } });
+    this.#show([...this.#list, container]);
+    return Id;
+  }
+
+  removeReplica(id: string): void {
+    const Attributes = { ...this.#list.find(({ Id }) => Id === id)?.Labels, exitCode: '0', signal: '15' };
+    for (const Action of ['kill', 'die', 'destroy'])
+      this.#emit({ Type: 'container', Action, Actor: { ID: id, Attributes } });
+    this.#show(this.#list.filter(({ Id }) => Id !== id));
+  }
+
   /** Removes all containers, as `docker compose down` does. Returns the function that starts new containers. */
   takeDown(): () => void {
     const list = this.#list.map((container) => ({ ...container, Id: `${this.#machine.nextNumber()}`.padEnd(64, 'c') }));

@@ -209,7 +209,7 @@ export class Fleet {
 
   /** Calls a route of the HTTP API by its operation id. Like a real request, the call ends idle mode. */
   api<Id extends keyof RouteHandlers>(id: Id, request: ApiRequest = {}): Promise<Answer<Id>> {
-    return this.#complete(this.#request(id, request)) as never;
+    return this.complete(this.#request(id, request)) as never;
   }
 
   /** Sends a request like `api`, but lets no time pass. The promise settles during a later `run`. */
@@ -227,12 +227,19 @@ export class Fleet {
 
   /** Returns the text of a node's /metrics. A scrape does not end idle mode. */
   metrics(from?: string): Promise<string> {
-    return this.#complete(this.#inNode(from, async ({ node }) => (await node.metricsPort?.registry.metrics()) ?? ''));
+    return this.complete(this.#inNode(from, async ({ node }) => (await node.metricsPort?.registry.metrics()) ?? ''));
+  }
+
+  /** Returns the text of a node's /metrics/network. */
+  networkMetrics(from?: string): Promise<string> {
+    const read = async ({ node }: Machine): Promise<string> =>
+      [...(node.metricsPort?.streamedExposition?.pieces('prometheus') ?? [])].join('');
+    return this.complete(this.#inNode(from, read));
   }
 
   /** Signs and applies a policy, as `starling apply` does. */
   apply(policy: object, from?: string): Promise<PolicyResponse> {
-    return this.#complete<unknown>(this.requestPolicy(policy, from)) as never;
+    return this.complete<unknown>(this.requestPolicy(policy, from)) as never;
   }
 
   /** Applies a policy like `apply`, but lets no time pass. */
@@ -261,7 +268,8 @@ export class Fleet {
     return new Promise((resolve) => machine.node.process?.after(0, () => resolve(work(machine))));
   }
 
-  async #complete<Value>(promise: Promise<Value>): Promise<Value> {
+  /** Lets time pass until a promise has settled, which may wait for several requests. */
+  async complete<Value>(promise: Promise<Value>): Promise<Value> {
     let isSettled = false;
     const settle = (): void => void (isSettled = true);
     void this.timeline.whileLoading(promise.then(settle, settle));

@@ -1,13 +1,14 @@
 /**
- * `npm run search`: bundles the search with the sources of the services, and runs the bundle. Vitest would run the same
- * fleet at half the speed.
+ * `npm run search` and `npm run oracle`: bundles the `main.ts` of a folder with the sources of the services, and runs the
+ * bundle. Vitest would run the same fleet at half the speed.
  */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'vite';
 
-const here = import.meta.dirname;
+const [folder = '', ...options] = process.argv.slice(2);
+const here = join(import.meta.dirname, folder);
 const dist = join(here, 'dist');
 
 /** Lets bundled modules find the files that lie beside their sources. */
@@ -27,7 +28,7 @@ await build({
 });
 // A large young generation spares most collections of garbage.
 const flags = ['--max-semi-space-size=64'];
-const run = spawnSync(process.execPath, [...flags, join(dist, 'main.js'), ...process.argv.slice(2)], {
+const run = spawnSync(process.execPath, [...flags, join(dist, 'main.js'), ...options], {
   stdio: 'inherit',
 });
 process.exit(run.status ?? 1);

@@ -1,0 +1,190 @@
+/** Judges the charts, their CSV files, the gossiped history and the links to a fixed period. */
+import { groupBy, type HistoryResponse, type SeriesLine, type SeriesResponse } from '@starling/contract';
+import type { Shown, Transcript } from './play.js';
+import { gossipIdOf } from './questions.js';
+import { type MetricName, metrics, type Period, type Story, type TrueSeries } from './story.js';
+import { blindPeriods, describeBounds, isWithin, overlaps, storeSlack, truthOfStep, widen } from './truth.js';
+
+type Chart = Transcript['charts'][number];
+
+/** A chart has four digits. A rate may be off by 5 %. */
+const tolerances = { gauge: 0.005, counter: 0.05 } as const;
+
+function describe({ machine, query }: Shown<unknown>): string {
+  return `${machine} ${decodeURIComponent(new URLSearchParams(query).toString())}`;
+}
+
+/** Returns the steps that lie in the story or just before it, each cut off at the time of the question. */
+function stepsOf({ second, answer }: Shown<SeriesResponse | HistoryResponse>, startMs: number): [number, Period][] {
+  const start = (Date.parse(answer.from) - startMs) / 1_000;
+  const steps: [number, Period][] = [];
+  for (let step = Math.max(0, Math.floor((-600 - start) / answer.stepSeconds)); ; step++) {
+    const from = start + step * answer.stepSeconds;
+    if (from >= second) return steps;
+    steps.push([step, { from, to: Math.min(second, from + answer.stepSeconds) }]);
+  }
+}
+
+/** Returns the true series of each line that a chart should have, by the name of the line. */
+function expectedLines({ series }: Story, { query }: Chart): Map<string, TrueSeries[]> {
+  const chosen = series.filter(
+    ({ metric, machine }) => metric === query['metric'] && (query['node'] ?? machine) === machine,
+  );
+  return groupBy(chosen, ({ machine, owner, metric }) => {
+    if (query['by'] === 'none') return '';
+    const hasOwnLine = query['by'] !== 'machine' && ['file', 'disk'].includes(metrics[metric].source);
+    return hasOwnLine ? `${machine} ${owner}` : machine;
+  });
+}
+
+function lineKeyOf({ name }: SeriesLine): string {
+  return [name.split(':')[0], ...(/(?:file|disk)\d+/.exec(name) ?? [])].join(' ');
+}
+
+export function judgeChart(story: Story, chart: Chart, startMs: number): string[] {
+  const { query, answer } = chart;
+  const { type, source } = metrics[query['metric'] as MetricName];
+  const expected = expectedLines(story, chart);
+  // A line of one replica may continue with another replica, so it is only known to be among the replicas of its machine.
+  const isOneReplica = source === 'replica' && query['by'] === 'machine,labels';
+  const isSum = !isOneReplica && (type === 'counter' || query['combine'] === 'sum');
+  const faults = answer.lines.flatMap((line) =>
+    expected.has(lineKeyOf(line)) ? [] : `the line ${line.name} is invented`,
+  );
+  for (const [key, series] of expected) {
+    const lines = answer.lines.filter((line) => lineKeyOf(line) === key);
+    for (const [step, period] of stepsOf(chart, startMs)) {
+      const isMarked = isMarkedAt(answer, startMs + 1_000 * period.from, series);
+      const context = { story, chart, series, period, isSum, isMarked, isExact: !isOneReplica };
+      const values = lines.flatMap((line) => line.values[step] ?? []);
+      const isDrawn = step < (answer.lines[0]?.values.length ?? Infinity);
+      const fault = isDrawn ? (findWrongValue(context, values) ?? findWrongMark(context, values)) : null;
+      if (fault !== null) faults.push(`line "${key}" from ${period.from} s to ${period.to} s: ${fault}`);
+    }
+  }
+  return [...faults, ...judgeCsv(chart)].map((fault) => `chart of ${describe(chart)}: ${fault}`);
+}
+
+function isMarkedAt({ incomplete }: SeriesResponse, atMs: number, series: readonly TrueSeries[]): boolean {
+  return incomplete.some(
+    ({ name, from, to }) =>
+      series.some(({ machine }) => machine === name) && Date.parse(from) <= atMs && atMs < Date.parse(to),
+  );
+}
+
+interface StepContext {
+  readonly story: Story;
+  readonly chart: Chart;
+  readonly series: readonly TrueSeries[];
+  readonly period: Period;
+  readonly isSum: boolean;
+  readonly isMarked: boolean;
+  /** False if the line has only some of the series. */
+  readonly isExact: boolean;
+}
+
+function findWrongValue(context: StepContext, values: readonly number[]): string | null {
+  const { story, chart, series, period, isSum, isMarked, isExact } = context;
+  const { type } = metrics[chart.query['metric'] as MetricName];
+  const unanswered = chart.answer.machines.unanswered.filter(({ name }) => series.some((one) => one.machine === name));
+  // The gossiped history stands in for a machine that does not answer.
+  const slack = unanswered.length > 0 ? { late: 360, early: 360 } : storeSlack;
+  const truth = truthOfStep(story, isSum ? [series] : series.map((one) => [one]), period, slack);
+  if (truth === null) return values.length === 0 ? null : `${values.join()} is shown, but nothing existed`;
+  const mayBeEmpty = truth.sureSeconds <= 20 || isMarked || isNamedAsMissing(context);
+  if (values.length === 0) return mayBeEmpty ? null : `${describeBounds(truth)} is neither shown nor marked`;
+  let bounds = isExact && !isMarked ? truth : truth.extremes;
+  // The peak of a sum is the sum of the peaks.
+  const peaks = series.reduce((sum, one) => sum + (truthOfStep(story, [[one]], period, slack)?.extremes.high ?? 0), 0);
+  if (chart.query['statistic'] === 'max') bounds = { low: bounds.low, high: isSum ? peaks : truth.extremes.high };
+  if (isMarked && (isSum || type === 'counter')) bounds = { low: 0, high: Math.max(bounds.high, isSum ? peaks : 0) };
+  const wrong = values.find((value) => !isWithin(value, bounds, tolerances[type]));
+  return wrong === undefined ? null : `${wrong} is shown for ${describeBounds(bounds)}`;
+}
+
+function isNamedAsMissing({ chart, series }: StepContext): boolean {
+  return chart.answer.machines.unanswered.some(({ name }) => series.some(({ machine }) => machine === name));
+}
+
+/** A step that lacks much of a series must say so, and a mark must not stand in for numbers that were measured. */
+function findWrongMark({ story, chart, series, period, isMarked }: StepContext, values: number[]): string | null {
+  const near = widen(period, storeSlack);
+  if (isMarked) {
+    const isBlind = (one: TrueSeries): boolean =>
+      blindPeriods(story, one.machine).some((blind) => overlaps(blind, near));
+    const all = story.series.filter(({ metric }) => metric === chart.query['metric']);
+    const edges = all.flatMap(({ pieces }) => pieces.flatMap(({ from, to }) => [from, to]));
+    const hasCause = series.some(isBlind) || edges.some((edge) => near.from < edge && edge < near.to);
+    const isDead = chart.answer.machines.unanswered.length > 0;
+    return hasCause || isDead ? null : 'the step is marked, although all was measured';
+  }
+  const lengthOf = (...periods: Period[]): number =>
+    Math.min(...periods.map(({ to }) => to)) - Math.max(...periods.map(({ from }) => from));
+  const isLacking = story.outages.some((outage) =>
+    series.some(
+      ({ machine, pieces }) =>
+        machine === outage.machine &&
+        pieces.some((piece) => lengthOf(piece, outage, period) > 20 + Math.max(45, 0.05 * chart.answer.stepSeconds)),
+    ),
+  );
+  return isLacking && values.length > 0 ? 'the step lacks the time of an outage, and has no mark' : null;
+}
+
+function judgeCsv({ answer, csv }: Chart): string[] {
+  const [header = '', ...rows] = csv.trimEnd().split('\n');
+  const hasMarks = header.endsWith(',incomplete');
+  const lines = [...answer.lines, ...(answer.rest ? [answer.rest] : [])];
+  const shown = lines.flatMap(({ values }) => values.filter((value) => value !== null)).length;
+  let listed = 0;
+  const faults = rows.flatMap((row) => {
+    const [time = '', ...cells] = row.split(',');
+    const step = (Date.parse(time) - Date.parse(answer.from)) / (1_000 * answer.stepSeconds);
+    const isMarked = answer.incomplete.some(({ from, to }) => from <= time && time < to);
+    listed += cells.slice(0, lines.length).filter((cell) => cell !== '').length;
+    const hasSameValues = lines.every(({ values }, column) => cells[column] === String(values[step] ?? ''));
+    return hasSameValues && isMarked === (hasMarks && cells.at(-1) !== '') ? [] : `the CSV row ${row} differs`;
+  });
+  return listed === shown ? faults : [...faults, `the CSV has ${listed} of ${shown} values`];
+}
+
+/** The gossiped history has one value for 30 s or 5 minutes, and is exact to 1/250 of the range of a series. */
+export function judgeHistory(story: Story, shown: Shown<HistoryResponse>, startMs: number): string[] {
+  const seconds = shown.query['from'] === '15m' || shown.query['from'] === '1h' ? 60 : 330;
+  const slack = { late: seconds, early: seconds };
+  return shown.answer.series.flatMap(({ name, metric: id, means, maxima }) => {
+    const series = story.series.filter((one) => one.machine === name && gossipIdOf(one) === id);
+    const [first] = series;
+    if (first === undefined) return [];
+    const error = Math.max(...series.flatMap(({ pieces }) => pieces.map(({ value }) => value))) / 250;
+    return stepsOf(shown, startMs).flatMap(([step, period]) => {
+      const values = [means[step], maxima[step]].flatMap((value) => value ?? []);
+      if (values.length === 0) return [];
+      const extremes = truthOfStep(story, [series], period, slack)?.extremes;
+      const bounds = extremes && { low: extremes.low - error, high: extremes.high + error };
+      const wrong = values.find((value) => !bounds || !isWithin(value, bounds, tolerances[metrics[first.metric].type]));
+      if (wrong === undefined) return [];
+      const truth = extremes ? describeBounds(extremes) : 'nothing';
+      return `history of ${describe(shown)}: ${id} of ${name} from ${period.from} s: ${wrong} is shown for ${truth}`;
+    });
+  });
+}
+
+/** A link may lose values only to a crash. The gossiped history grows coarser with age, so only its steps must stay. */
+export function judgeLink(story: Story, [first, again]: Transcript['links'][number], startMs: number): string[] {
+  const endOf = ({ answer }: typeof first): number => {
+    const values = 'lines' in answer ? answer.lines[0]?.values : answer.series[0]?.means;
+    return Date.parse(answer.from) + 1_000 * answer.stepSeconds * (values?.length ?? 0);
+  };
+  const lateSeconds = (endOf(again) - Date.parse(first.query['to'] ?? '')) / 1_000;
+  if (lateSeconds > 0) return [`link of ${describe(first)}: the last step takes in ${lateSeconds} s of newer values`];
+  if (!('lines' in first.answer && 'lines' in again.answer)) return [];
+  const end = (endOf(first) - startMs) / 1_000;
+  if (blindPeriods(story, first.machine).some(({ from, to }) => from < end && to > end - 60)) return [];
+  const [before, after] = [first.answer, again.answer].map(({ lines }) =>
+    lines
+      .map(({ values }) => values)
+      .join()
+      .replace(/,+/g, ' '),
+  );
+  return before === after ? [] : [`link of ${describe(first)}: ${before} has become ${after}`];
+}

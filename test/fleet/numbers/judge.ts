@@ -1,0 +1,19 @@
+/** Compares what the doors have shown with the true story. Each door must tell that story, or mark what it lacks. */
+import { judgeChart, judgeHistory, judgeLink } from './judge-charts.js';
+import { judgePage } from './judge-prometheus.js';
+import { judgeConditions, judgePreview } from './judge-rules.js';
+import type { Transcript } from './play.js';
+import type { Story } from './story.js';
+
+/** Returns one sentence for each fault. */
+export function judge(story: Story, { startMs, charts, histories, links, previews, scrapes }: Transcript): string[] {
+  return [
+    ...charts.flatMap((chart) => judgeChart(story, chart, startMs)),
+    ...histories.flatMap((history) => judgeHistory(story, history, startMs)),
+    ...links.flatMap((link) => judgeLink(story, link, startMs)),
+    ...previews.flatMap((preview) => judgePreview(story, preview, startMs)),
+    ...scrapes.flatMap((scrape) => judgeConditions(story, scrape)),
+    ...judgePage(story, scrapes, 'ownPage'),
+    ...judgePage(story, scrapes, 'networkPage'),
+  ];
+}

@@ -1,0 +1,58 @@
+/** The command line of the oracle for numbers (docs/develop/testing.md). */
+import { parseArgs } from 'node:util';
+import { judge } from './judge.js';
+import { play } from './play.js';
+import { type Story, storyOf } from './story.js';
+
+const usage = `Usage: npm run oracle -- [OPTIONS]
+
+  --from N    the first seed (default: 1)
+  --seeds N   the number of seeds (default: 100)
+  --seed N    play one seed, and print its story and all its faults
+
+The exit code is 1 if a door has shown a wrong number, and 2 for a wrong option.`;
+
+const listedFaults = 4;
+
+function readOptions(): Readonly<Partial<Record<'from' | 'seeds' | 'seed', string>>> {
+  const text = { type: 'string' } as const;
+  try {
+    const { values } = parseArgs({ options: { from: text, seeds: text, seed: text } });
+    if (Object.values(values).every((value) => /^\d+$/.test(value))) return values;
+    throw new Error('Each option takes a whole number.');
+  } catch (error) {
+    console.error(`${(error as Error).message}\n\n${usage}`);
+    process.exit(2);
+  }
+}
+
+function describeStory({ startOfDay, outages, series }: Story): string[] {
+  return [
+    `The story begins at ${new Date(1_000 * startOfDay).toISOString().slice(11, 19)}.`,
+    ...outages.map(({ machine, kind, from, to }) => `${machine}: ${kind} from ${from} s to ${to} s`),
+    ...series.map(({ machine, metric, owner, pieces }) => {
+      const texts = pieces.map(({ from, to, value, total }) => `${value} from ${from} s to ${to} s (total ${total})`);
+      return `${machine}: ${metric} of ${owner}: ${texts.join(', ')}`;
+    }),
+  ];
+}
+
+const { from = '1', seeds = '100', seed: only } = readOptions();
+const all = only === undefined ? Array.from({ length: Number(seeds) }, (_, i) => Number(from) + i) : [Number(only)];
+let failed = 0;
+for (const seed of all) {
+  const story = storyOf(seed);
+  if (only !== undefined) console.log(describeStory(story).join('\n'));
+  const faults = await play(story).then(
+    (transcript) => judge(story, transcript),
+    (error: unknown) => [`the story cannot be played: ${String(error)}`],
+  );
+  failed += Number(faults.length > 0);
+  for (const fault of only === undefined ? faults.slice(0, listedFaults) : faults)
+    console.log(`seed ${seed}: ${fault}`);
+}
+const { user, system } = process.cpuUsage();
+console.log(
+  `${failed} of ${all.length} seeds have faults. The run took ${Math.round((user + system) / 1e6)} s of CPU time.`,
+);
+process.exit(failed > 0 ? 1 : 0);
