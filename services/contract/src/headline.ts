@@ -11,6 +11,7 @@ import {
 } from './incident-groups.js';
 import { describeIncidentTitle, isOnlyLead } from './leads.js';
 import { formatCount } from './quantities.js';
+import { countMembers, isProgram, isReplica, nounOfMembers } from './replicas.js';
 import { describeTitle } from './statement.js';
 import type { Finding, NodeStatus } from './types.js';
 import { withPlainZoneLabel } from './zones.js';
@@ -32,7 +33,7 @@ const maxTraits = 2;
 const maxNames = 3;
 
 /** Such as `48 machines wait for their disks`, or `node-7 is missing`. All findings have the same cause. */
-export function titleOf(findings: readonly [Subject, ...Subject[]]): string {
+export function titleOf(findings: readonly [Subject, ...Subject[]], memberNoun = 'machine'): string {
   const [first] = findings;
   const { node, name, phrase, pluralPhrase } = first;
   const ownTitleOf = (finding: Subject): string => describeTitle({ text: '', ...finding });
@@ -41,7 +42,7 @@ export function titleOf(findings: readonly [Subject, ...Subject[]]): string {
   if (node === '') return `${title}, and ${findings.length - 1} more like it`;
   if (findings.every((other) => ownTitleOf(other) === title)) return title;
   const count = nodesOf(findings).size;
-  return count === 1 ? `${name} ${phrase}` : `${formatCount(count)} machines ${pluralPhrase}`;
+  return count === 1 ? `${name} ${phrase}` : `${formatCount(count)} ${memberNoun}s ${pluralPhrase}`;
 }
 
 /**
@@ -69,11 +70,13 @@ export function headlineOf(
       ...worstClauses(
         alarms.filter(({ cause }) => isLossOfAllSenders(cause)),
         'problem',
+        nodes,
         formatTime,
       ),
       ...worstClauses(
         alarms.filter(({ cause }) => !isLossOfAllSenders(cause)),
         'problem',
+        nodes,
         formatTime,
       ),
       ...absenceClause(stopped, 'shut down', formatTime),
@@ -81,11 +84,13 @@ export function headlineOf(
     return `${clauses.join('; ')}.`;
   }
   const everybody =
-    members.length === 1 ? 'The only machine reports.' : `All ${formatCount(members.length)} machines report.`;
-  const presence = absent.length > 0 ? absenceSentence(members.length, absent, formatTime) : everybody;
+    members.length === 1 ? `The only ${nounOfMembers(members)} reports.` : `All ${countMembers(members)} report.`;
+  const presence = absent.length > 0 ? absenceSentence(members, absent, formatTime) : everybody;
   const absentIds = new Set(absent.map(({ id }) => id));
   const notes = incidents.filter(({ cause, affected }) => affected.length > 0 || !absentIds.has(cause.node));
-  return notes.length === 0 ? presence : `${presence} Note: ${worstClauses(notes, 'note', formatTime).join('; ')}.`;
+  return notes.length === 0
+    ? presence
+    : `${presence} Note: ${worstClauses(notes, 'note', nodes, formatTime).join('; ')}.`;
 }
 
 /** Says why the answer of a node with telemetry only proves no health. */
@@ -94,7 +99,12 @@ export function describeTelemetryOnly(name: string): string {
 }
 
 /** Describes the first incident together with the incidents that are like it, and counts the others under the noun. */
-function worstClauses(incidents: readonly FindingGroup[], noun: string, formatTime: (iso: string) => string): string[] {
+function worstClauses(
+  incidents: readonly FindingGroup[],
+  noun: string,
+  nodes: readonly DescribedNode[],
+  formatTime: (iso: string) => string,
+): string[] {
   const [worst] = incidents;
   if (worst === undefined) return [];
   const { cause, subject, phrase, pluralPhrase } = worst.cause;
@@ -103,8 +113,10 @@ function worstClauses(incidents: readonly FindingGroup[], noun: string, formatTi
   // The name of a pair already contains "and", so several pairs would read as one list of nodes.
   const alike = subject.type === 'pair' || isOnlyLead(worst.cause) ? [worst] : incidents.filter(isAlike);
   const names = [...new Set(alike.map((incident) => incident.cause.name))];
+  const ids = nodesOf(alike.map((incident) => incident.cause));
+  const memberNoun = nounOfMembers(nodes.filter(({ id }) => ids.has(id)));
   const who =
-    names.length > maxNames && subject.type === 'node' ? `${formatCount(names.length)} machines` : listOf(names);
+    names.length > maxNames && subject.type === 'node' ? `${formatCount(names.length)} ${memberNoun}s` : listOf(names);
   const start = startOf(alike.map((incident) => incident.cause));
   const victims = alike.flatMap((incident) =>
     incident.affected.filter(
@@ -124,8 +136,13 @@ function worstClauses(incidents: readonly FindingGroup[], noun: string, formatTi
   return [parts.join(''), ...(others === 0 ? [] : [`${formatCount(others)} other ${noun}${others === 1 ? '' : 's'}`])];
 }
 
-/** A node is expected until it is retired, also while it is shut down. */
-export function isExpected({ state, stopReason }: Pick<NodeStatus, 'state' | 'stopReason'>): boolean {
+/**
+ * A machine is expected until it is retired, also while it is shut down. A replica is expected until its farewell. If the
+ * replica is a program, its silence ends that too, because its workload reports an outage.
+ */
+export function isExpected(node: Pick<NodeStatus, 'state' | 'stopReason' | 'labels'>): boolean {
+  const { state, stopReason } = node;
+  if (isReplica(node)) return isProgram(node) ? state === 'alive' : state !== 'left';
   return state !== 'left' || stopReason === 'shut-down';
 }
 
@@ -133,9 +150,13 @@ export function isExpected({ state, stopReason }: Pick<NodeStatus, 'state' | 'st
  * Such as `5 of 6 machines report; node-2 shut down at 14:22 UTC.` These absences are no findings: a node may only be
  * rebooting, or an autoscaler removes its machine.
  */
-function absenceSentence(total: number, absent: readonly DescribedNode[], formatTime: (iso: string) => string): string {
-  const reporting = total - absent.length;
-  const count = `${formatCount(reporting)} of ${formatCount(total)} machines ${reporting === 1 ? 'reports' : 'report'}`;
+function absenceSentence(
+  members: readonly DescribedNode[],
+  absent: readonly DescribedNode[],
+  formatTime: (iso: string) => string,
+): string {
+  const reporting = members.length - absent.length;
+  const count = `${formatCount(reporting)} of ${formatCount(members.length)} ${nounOfMembers(members)}s ${reporting === 1 ? 'reports' : 'report'}`;
   const stopped = absent.filter(({ state }) => state === 'left');
   const silent = absent.filter(({ state }) => state !== 'left');
   return `${[count, ...absenceClause(stopped, 'shut down', formatTime), ...absenceClause(silent, 'stopped reporting', formatTime)].join('; ')}.`;

@@ -32,6 +32,7 @@ export * from './problems.js';
 export * from './quantities.js';
 export * from './quiet-reasons.js';
 export * from './released-texts.js';
+export * from './replicas.js';
 export * from './service-parts.js';
 export * from './summary-text.js';
 export * from './tcp-reasons.js';

@@ -1,7 +1,8 @@
 /**
- * A place is a named group of machines that can be lost at once: a Kubernetes cluster or a zone. A node names its places
- * by its labels.
+ * A place is a named group of nodes that can be lost at once: a Kubernetes cluster, a zone, or the machine of several
+ * replicas. A node names its places by its labels.
  */
+import { isReplica } from './replicas.js';
 import { describeZone, zoneOf } from './zones.js';
 
 type Labels = Readonly<Record<string, string>>;
@@ -10,7 +11,7 @@ type Labels = Readonly<Record<string, string>>;
 export const kubernetesClusterLabel = 'k8s.cluster.name';
 
 export interface Place {
-  readonly type: 'cluster' | 'zone';
+  readonly type: 'cluster' | 'zone' | 'machine';
   readonly name: string;
 }
 
@@ -29,24 +30,32 @@ export function qualifiedNameOf({ name, labels = {} }: { readonly name: string; 
   return cluster === null ? name : `${cluster}/${name}`;
 }
 
+/** Returns the Kubernetes machine on which a node with these labels runs, such as `west/node-1`, or null if it is unknown. */
+export function machineOf(labels: Labels): string | null {
+  const name = labels['machine'];
+  return name === undefined ? null : qualifiedNameOf({ name, labels });
+}
+
 /** Directs a command of kubectl or Helm at the context with the name of the cluster. Any other command stays as it is. */
 export function inKubernetesCluster(command: string, cluster: string | undefined): string {
   if (cluster === undefined || !clusterName.test(cluster)) return command;
   return command.replace(/^kubectl /, `$&--context ${cluster} `).replace(/^helm /, `$&--kube-context ${cluster} `);
 }
 
-/** Returns the places of a node with these labels. The cluster comes before the zone. */
+/** Returns the places of a node with these labels. A larger place comes first. */
 export function placesOf(labels: Labels): Place[] {
   const cluster = kubernetesClusterOf(labels);
   const zone = zoneOf(labels);
+  const machine = isReplica({ labels }) ? machineOf(labels) : null;
   const places: Place[] = [];
   if (cluster !== null) places.push({ type: 'cluster', name: cluster });
   if (zone !== null) places.push({ type: 'zone', name: zone });
+  if (machine !== null) places.push({ type: 'machine', name: machine });
   return places;
 }
 
-/** Returns `cluster west` or `zone b`. A name that begins with its type, such as `cluster-1`, stays as it is. */
+/** Returns `cluster west`, `zone b` or `machine db-1`. A name that begins with its type, such as `cluster-1`, stays. */
 export function describePlace({ type, name }: Place): string {
   if (type === 'zone') return describeZone(name);
-  return /^cluster\b/i.test(name) ? name : `cluster ${name}`;
+  return new RegExp(`^${type}\\b`, 'i').test(name) ? name : `${type} ${name}`;
 }

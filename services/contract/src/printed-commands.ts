@@ -2,7 +2,7 @@
  * The commands that the web UI and `starling doctor` print, for each kind of installation. `stepsFor` words each task, and
  * `instructionsFor` each edit of the policy. test/support/printed-commands.ts makes sure that a test runs each command.
  */
-import { type EditInstructions, helmStep, shellLine } from './edit-instructions.js';
+import { type EditInstructions, helmStep, helmUpgrade, shellLine } from './edit-instructions.js';
 import type { Session } from './types.js';
 
 export const installations = ['host', 'compose', 'kubernetes', 'demo'] as const;
@@ -115,6 +115,17 @@ export const printedCommands = {
       inPod('ui', 'Or enter the token that this command prints:', `sh -c 'cat "$STARLING_GATEWAY_TOKEN_FILE"'`, input),
   },
 } satisfies Record<string, { readonly host: Steps } & Partial<Record<Installation, Steps>>>;
+
+/** The values of the chart that replace the node of each machine with ten pods, which keep their identities in volumes. */
+const tenPods = 'node.kind=StatefulSet,node.replicas=10,node.persistence.enabled=true';
+
+/** Returns the step that gives a cluster of one machine a network. A part of another chart gets no command. */
+export function stepsForTenPods(helmRelease: string | undefined): EditInstructions[] {
+  if (helmRelease === undefined) return [];
+  const lead =
+    'This node has no peer. To replace it with ten gossiping pods, which watch no machine or workload, run this in your checkout of Starling:';
+  return [{ lead, text: `${helmUpgrade(helmRelease, '--set')} ${tenPods}` }];
+}
 
 export type Task = keyof typeof printedCommands;
 

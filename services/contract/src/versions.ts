@@ -1,6 +1,7 @@
 /** Which versions of Starling the nodes run, so that an operator sees which nodes still need an upgrade. */
 import { printable, groupBy } from '@starling/runtime/basics';
 import { compareNumerically, listOf } from './finding-text.js';
+import { type Labelled, nounOfMembers } from './replicas.js';
 import type { NodeSummary } from './types.js';
 
 export interface VersionGroup {
@@ -24,12 +25,15 @@ export function groupByVersion(nodes: readonly Pick<NodeSummary, 'name' | 'state
 }
 
 /** Returns `Versions are mixed: 0.10.0 on 8 machines; 0.9.0 on web-1 and web-2.`, or null unless the versions differ. */
-export function describeMixedVersions(groups: readonly VersionGroup[]): string | null {
+export function describeMixedVersions(
+  groups: readonly VersionGroup[],
+  members: readonly Labelled[] = [],
+): string | null {
   if (groups.length < 2) return null;
   const parts = groups.slice(0, maxNamedVersions).map(({ version, names }, position) => {
     // The nodes with an older version are named, since they need the upgrade.
     const isCounted = position === 0 && names.length > 1;
-    return `${version} on ${isCounted ? `${names.length.toLocaleString('en')} machines` : listOf([...names].sort(compareNumerically))}`;
+    return `${version} on ${isCounted ? `${names.length.toLocaleString('en')} ${nounOfMembers(members)}s` : listOf([...names].sort(compareNumerically))}`;
   });
   const omitted = groups.length - parts.length;
   if (omitted > 0) parts.push(`and ${omitted} more`);

@@ -52,7 +52,7 @@ it('omits the time of findings that have nothing to do with each other', () => {
 });
 
 it('names a cause by its node, or by the number of its nodes', () => {
-  const titles = (nodes: readonly object[]) => groupByCause(findingsOf(view(nodes))).map(titleOf);
+  const titles = (nodes: readonly object[]) => groupByCause(findingsOf(view(nodes))).map((group) => titleOf(group));
   expect(titles([failed, waiting, waiting])).toEqual(['node-0 is missing', '2 machines wait for their disks']);
 });
 

@@ -14,7 +14,12 @@ export function hostOf(machine: Machine, process: VirtualProcess): Host {
   const interfaceOf = (address: string, cidr: string, internal: boolean) =>
     [{ address, cidr, internal, netmask: '255.255.255.0', family: 'IPv4', mac: '02:00:00:00:00:01' }] as const;
   return {
-    system: { type: 'Linux', release: machine.kernel, architecture: 'x86_64', container: null },
+    system: {
+      type: 'Linux',
+      release: machine.kernel,
+      architecture: 'x86_64',
+      container: machine.spec.isPod ? 'pod' : null,
+    },
     read: (path, { encoding, start = 0 } = {}) => {
       const text = files.read(path).slice(start);
       return encoding === undefined ? text : Buffer.from(text).toString(encoding);

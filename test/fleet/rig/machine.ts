@@ -20,6 +20,8 @@ export interface MachineSpec {
   readonly router?: string;
   /** Whether the machine has a public address. If a fleet has such machines, they are its seeds. */
   readonly isPublic?: boolean;
+  /** Whether the node believes that it runs in a pod. */
+  readonly isPod?: boolean;
   readonly services?: readonly ServiceSpec[];
   /** Whether the node sends notifications to the chat and to the webhook of the fleet. */
   readonly isSender?: boolean;

@@ -24,6 +24,7 @@ import {
   groupByIncident,
   groupByVersion,
   headlineOf,
+  nounOfMembers,
   linesOfRow,
   listOf,
   type NodesResponse,
@@ -153,7 +154,7 @@ export function formatStatus(
   const attention = attentionLines(findings, asOf.time);
   const sorted = [...nodes].sort(compareNames);
   const omitted = Math.max(0, nodes.length - rows);
-  const versions = describeMixedVersions(groupByVersion(nodes));
+  const versions = describeMixedVersions(groupByVersion(nodes), nodes);
   return [
     `${headlineOf(nodes, findings, (iso) => timeOf(iso, asOf.time))}\n`,
     scope === null ? '' : `${printable(scope)}\n`,
@@ -161,7 +162,7 @@ export function formatStatus(
     `\n${tableOf(sorted.slice(0, rows), cutOff)}`,
     omitted === 0 ? '' : `... and ${omitted} more (--all shows them)\n`,
     versions === null ? '' : `\n${versions}\n`,
-    `\nAnswered by the machine ${printable(asOf.name)} at ${printable(asOf.time)}; ${consensus}\n`,
+    `\nAnswered by the ${nounOfMembers(nodes.filter(({ id }) => id === asOf.node))} ${printable(asOf.name)} at ${printable(asOf.time)}; ${consensus}\n`,
   ].join('');
 }
 

@@ -77,5 +77,5 @@ export function isLossProven(side: Side | null): boolean {
 
 /** A cluster without a name is a place too. All nodes without a cluster and a zone count as one place. */
 function largestPlaceOf({ id, labels }: NodeStatus, { record }: View): string | undefined {
-  return record(workloadsKind, id)?.scope ?? placesOf(labels)[0]?.name;
+  return record(workloadsKind, id)?.scope ?? placesOf(labels).find(({ type }) => type !== 'machine')?.name;
 }

@@ -1,6 +1,7 @@
 /** The optional use of the Kubernetes API. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kubernetes, KubernetesApi } from '../kubernetes/kubernetes.js';
+import { replicaLabel } from '@starling/gossip';
 import type { Settings } from '../own-settings.js';
 import type { NetworkState } from '@starling/telemetry/view/network-state';
 import type { NodeBase } from './base.js';
@@ -24,7 +25,8 @@ const labelsMs = 2_000;
  */
 export async function readNodeLabels(base: NodeBase): Promise<() => Settings['labels']> {
   const { settings, log, kubernetesApi, random, stopping } = base;
-  const { machine, labels } = settings;
+  const { machine } = settings;
+  const labels = runsAsReplica(base) ? { ...settings.labels, [replicaLabel]: 'true' } : settings.labels;
   if (machine === null || kubernetesApi === null) return () => labels;
   let present: Settings['labels'] = { machine, ...labels };
   const reading = kubernetesApi.readMachineLabels({
@@ -36,6 +38,12 @@ export async function readNodeLabels(base: NodeBase): Promise<() => Settings['la
   const applied = reading.then((ofMachine) => (present = { machine, ...ofMachine, ...labels })).catch(() => undefined);
   await Promise.race([applied, sleep(labelsMs)]);
   return () => present;
+}
+
+/** An ephemeral pod is a replica, unless the pod stands for its machine, whose name it has or whose files it reads. */
+function runsAsReplica({ settings, machine: { host, root } }: NodeBase): boolean {
+  const standsForMachine = root !== '' || settings.name === (settings.machine ?? settings.labels['machine']);
+  return settings.features['isEphemeral'] === true && host.system.container === 'pod' && !standsForMachine;
 }
 
 export function watchErrorLogger(log: NodeBase['log']): (resource: string, error: string | null) => void {

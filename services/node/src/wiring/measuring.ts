@@ -3,10 +3,11 @@ import type { NodeSummary } from '@starling/contract';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import { askMountHelper } from '@starling/telemetry/measuring/mount-helper';
 import { askOwnMounts } from '@starling/telemetry/measuring/own-mounts';
+import { replicaCollectors } from '@starling/telemetry/measuring/replica-collectors';
 import { openTelemetry, type Telemetry } from '@starling/telemetry/measuring/telemetry';
 import { userMetricCollector } from '@starling/telemetry/measuring/user-metrics';
 import { watchTextFiles } from '@starling/telemetry/measuring/user-sources';
-import { fromMultiple, metricId, toMultiple } from '@starling/gossip';
+import { fromMultiple, isReplica, metricId, toMultiple } from '@starling/gossip';
 import { Sampler } from '@starling/telemetry/measuring/sampler';
 import type { Settings } from '../own-settings.js';
 import type { NodeBase } from './base.js';
@@ -40,7 +41,8 @@ export function startMeasuring(
     claimOf: settings.machine === null ? undefined : kubernetesApi?.volumeClaims(() => clock.now().monotonicMs),
   };
   const readUserMetrics = userMetricCollector(userMetrics, machine);
-  const telemetry = openTelemetry(machine, { readUserMetrics, collectorsOff, log, mounts });
+  const ofReplica = isReplica({ labels: labels() }) && { collectors: replicaCollectors };
+  const telemetry = openTelemetry(machine, { readUserMetrics, collectorsOff, log, mounts, ...ofReplica });
   const sampler = new Sampler({
     read: telemetry.read,
     readSlow: async () => [...(await telemetry.readSlow()), ...(await unsaved.readings()), ...features.readings()],

@@ -1,13 +1,16 @@
 /** Joins the gaps of all sources into one list, and words the answers of `/v1/coverage` and `/v1/scope`. */
 import {
+  countMembers,
   countOf,
   type CoverageResponse,
   type Finding,
   formatCount,
   formatRoundSpan,
   type GapInfo,
+  isReplica,
   listOf,
   type NodeStatus,
+  nounOfMembers,
   printable,
   type RouteHandlers,
   type ScopeResponse,
@@ -37,7 +40,7 @@ import {
   unmonitoredGaps,
   wholeClusterGaps,
 } from './sources.js';
-import { isPresent } from '@starling/telemetry/members/find-node';
+import { isPresent, nodeById } from '@starling/telemetry/members/find-node';
 
 /** What the given machines are expected to have. */
 export interface Expected {
@@ -67,6 +70,7 @@ export class Coverage {
   readonly #present: readonly NodeId[];
   /** The present machines that run the monitor. Only the death of the other machines is noticed. */
   readonly #monitored: readonly NodeId[];
+  readonly #machineCount: number;
   readonly #sites: ReturnType<typeof siteGaps>;
   readonly #clusters: ReturnType<typeof clusterGaps>;
   readonly #siteChecks: SiteChecks;
@@ -76,7 +80,9 @@ export class Coverage {
     this.#sources = sources;
     this.#view = currentViewOf(sources.network);
     this.#present = this.#view.nodes.filter(isPresent).map(({ id }) => id);
-    this.#monitored = this.#view.nodes.filter((node) => isPresent(node) && runsMonitor(node)).map(({ id }) => id);
+    const machines = this.#view.nodes.filter((node) => isPresent(node) && !isReplica(node));
+    this.#monitored = machines.filter(runsMonitor).map(({ id }) => id);
+    this.#machineCount = machines.length;
     this.#sites = siteGaps(this.#view);
     this.#clusters = clusterGaps(this.#view);
     this.#siteChecks = new SiteChecks(
@@ -106,7 +112,7 @@ export class Coverage {
     const gaps = describeGaps(this.gaps(), this.#view);
     return {
       asOf: this.#view.asOf,
-      watched: [countOf(this.#present.length, 'machine'), ...this.#watched()],
+      watched: [countMembers(this.#view.nodes.filter(isPresent)), ...this.#watched()],
       messages: this.#messages(this.#sources.findings()),
       gaps: gaps.slice(0, maxListedGaps),
       omitted: this.#sites.omitted + Math.max(0, gaps.length - maxListedGaps),
@@ -132,7 +138,7 @@ export class Coverage {
       hasChecks ? 'the answers of services without a check' : 'what services answer (no checks)',
     ];
     const notice = senders === 0 ? ' No machine sends notifications.' : '';
-    const text = `Watched: ${this.#watched().join(', ')}. Not watched: ${unwatched.join(', ')}.${notice}`;
+    const text = `Watched: ${this.#watched().join(', ') || 'whether the replicas report'}. Not watched: ${unwatched.join(', ')}.${notice}`;
     return { asOf, ports, mounts, checks, senders, text };
   }
 
@@ -196,7 +202,8 @@ export class Coverage {
       return { senders: senders.length, receivers, text: 'unknown, because this node is cut off from every sender' };
     // Senders that fail in the same way have the same text, and the list of gaps names their machines.
     const troubles = new Set(findings.flatMap(({ cause, text }) => (gapCauses.get(cause) === 'messages' ? text : [])));
-    const sending = `${countOf(senders.length, 'machine')} ${senders.length === 1 ? 'sends' : 'send'}`;
+    const noun = nounOfMembers(senders.flatMap((id) => nodeById(this.#view.nodes, id) ?? []));
+    const sending = `${countOf(senders.length, noun)} ${senders.length === 1 ? 'sends' : 'send'}`;
     const outcome = troubles.size === 0 ? 'no delivery is failing' : listOf([...troubles].map(printable));
     const text = `${sending} ${receivers.length === 0 ? 'notifications' : `to ${listOf(receivers)}`}; ${outcome}`;
     return { senders: senders.length, receivers, text: text + this.#lastMessages(senders) };
@@ -219,7 +226,7 @@ export class Coverage {
     const { ports, mounts, resolvers, omitted } = this.#expected;
     const spots = blindSpotGaps(this.#view);
     const isSeenSomewhere = (wanted: string): boolean =>
-      spots.filter(({ subject }) => subject === wanted).length < Math.max(1, this.#monitored.length);
+      spots.filter(({ subject }) => subject === wanted).length < this.#monitored.length;
     const engines = this.#present.filter((id) => this.#view.record(containerStatesKind, id)?.access === 'granted');
     return [
       ...Object.values(coreSubjects)
@@ -238,7 +245,7 @@ export class Coverage {
   }
 
   #onMachines(subject: string, count: number): string {
-    return count === 0 || count === this.#present.length ? subject : `${subject} on ${countOf(count, 'machine')}`;
+    return count === 0 || count >= this.#machineCount ? subject : `${subject} on ${countOf(count, 'machine')}`;
   }
 }
 

@@ -3,6 +3,7 @@ import {
   factsOf,
   type Finding,
   isExpected,
+  isReplica,
   kubernetesClusterOf,
   type MetricInfo,
   type Mute,
@@ -103,7 +104,7 @@ export function pageGaps(view: FinderView): Gap[] {
 
 export function unmonitoredGaps({ nodes }: FinderView): Gap[] {
   return nodes
-    .filter((node) => isPresent(node) && !runsMonitor(node))
+    .filter((node) => isPresent(node) && !runsMonitor(node) && !isReplica(node))
     .map(({ id, labels }) =>
       gapOf('disks and services', id, labels[modeLabel] === 'library' ? 'embedding-program' : 'telemetry-only'),
     );

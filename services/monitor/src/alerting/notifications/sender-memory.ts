@@ -6,7 +6,7 @@
  * web-3 leaves too, every other node publishes all three names, until a new sender runs. A node that joins meanwhile takes
  * the names over.
  */
-import { isExpected, minuteMs, type NodeStatus } from '@starling/contract';
+import { isExpected, isReplica, minuteMs, type NodeStatus } from '@starling/contract';
 import { mayVanish } from '@starling/telemetry/members/ephemeral/record';
 import type { FeatureContext, RunningFeature } from '../../core/feature/feature.js';
 import { currentViewOf, type FinderView } from '../../core/findings/finder.js';
@@ -187,8 +187,10 @@ export async function startSenderMemory(
   };
 }
 
-function describeSender({ id, name }: NodeStatus, view: FinderView): KnownSender {
-  return { id, name, receivers: view.record(receiversKind, id) ?? [], isEphemeral: mayVanish(id, view) };
+function describeSender(node: NodeStatus, view: FinderView): KnownSender {
+  const { id, name } = node;
+  const isEphemeral = isReplica(node) || mayVanish(id, view);
+  return { id, name, receivers: view.record(receiversKind, id) ?? [], isEphemeral };
 }
 
 /** Returns the senders that were gone before this node joined. */

@@ -3,6 +3,7 @@ import { joinsOneService, placesOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../findings/finder.js';
 import { nodeById } from '@starling/telemetry/members/find-node';
+import { hostOfReplica } from './replica-hosts.js';
 import {
   type GraphPart,
   type Need,
@@ -116,8 +117,12 @@ function machinePart({ nodes }: Pick<FinderView, 'nodes'>): GraphPart {
     if (node === '') return [];
     const machine = subjectId('machine', node);
     switch (type) {
-      case 'machine':
-        return placesOf(nodeById(nodes, node)?.labels ?? {}).map(placeSubjectOf);
+      case 'machine': {
+        const member = nodeById(nodes, node);
+        const host = member && hostOfReplica(member, nodes);
+        const places = placesOf(member?.labels ?? {}).map(placeSubjectOf);
+        return host === undefined ? places : [subjectId('machine', host.id), ...places];
+      }
       case 'resolver':
         return [machine, subjectId('resolver'), subjectId('route', node)];
       case 'endpoint':

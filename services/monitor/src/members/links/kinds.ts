@@ -52,7 +52,7 @@ export const meshKinds: FindingKinds = {
     isDiagnosis: true,
     phrases: ['is cut off or down', 'are cut off or down'],
     meaning:
-      'No node of a zone or of a named Kubernetes cluster reports. That place is down, or cut off from the answering node. A zone needs at least two nodes for this finding.',
+      'No node of a zone or of a named Kubernetes cluster reports, or no replica on one machine. That place is down, or cut off from the answering node. A zone or a machine needs at least two nodes for this finding.',
     advice: 'Check the power and the uplink of that place.',
   },
 };

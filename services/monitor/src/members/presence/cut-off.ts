@@ -11,6 +11,8 @@ import {
   compareNames,
   describePlace,
   inState,
+  isProgram,
+  isReplica,
   listOf,
   type NodeStatus,
   type Place,
@@ -45,7 +47,8 @@ export function cutOffFindings(view: FinderView, disconnection: Disconnection): 
   const refusal = isOfOldRoot ? null : disconnection.refusal;
   const lost = lostNodesOf(view);
   const place = foreignPlaceOf(lost, view);
-  const mayAllVanish = place?.type !== 'cluster' && lost.length > 0 && lost.every(({ id }) => mayVanish(id, view));
+  const mayGo = (node: NodeStatus): boolean => mayVanish(node.id, view) || (isReplica(node) && isProgram(node));
+  const mayAllVanish = place?.type !== 'cluster' && lost.length > 0 && lost.every(mayGo);
   const draft = {
     cause: 'cut-off',
     severity: 'critical',

@@ -6,6 +6,8 @@ import {
   formatSpan,
   happened,
   inState,
+  isExpected,
+  isReplica,
   listOf,
   type NodeStatus,
   startMsOf,
@@ -43,7 +45,8 @@ export function membershipFindings(
   shutdownGraceMs = defaultShutdownGraceMs,
   disconnection = unexplained,
 ): FindingDraft[] {
-  const { asOf, nodes, nameOf } = view;
+  const { asOf, nameOf } = view;
+  const nodes = view.nodes.filter((node) => !isReplica(node) || isExpected(node));
   const lostTogether = findLostTogether(nodes);
   const reachable = nodes.filter(({ id, state }) => id !== asOf.node && state === 'alive').length;
   const ownSide = `${nameOf(asOf.node)}${reachable === 0 ? '' : ` and ${reachable} more`}`;
@@ -68,7 +71,7 @@ export function plannedAbsences(view: FinderView, shutdownGraceMs: number): Find
  * @param statuses the nodes with the states that the failure detector has given them
  */
 export function excusedAbsences(view: FinderView, statuses: readonly NodeStatus[]): FindingDraft[] {
-  const failed = statuses.filter(({ state }) => state === 'failed');
+  const failed = statuses.filter((node) => node.state === 'failed' && isExpected(node));
   if (failed.length === 0) return [];
   const alive = new Set(view.nodes.filter(({ state }) => state === 'alive').map(({ id }) => id));
   return failed
@@ -102,7 +105,7 @@ export function untrustedDraftOf(node: string, name: string, clause = ''): Findi
 
 function shutdownFinding(node: NodeStatus, graceMs: number, { nameOf }: FinderView): FindingDraft | null {
   const { id, stopReason, ageSeconds, leftSince, incarnation, sequence } = node;
-  if (stopReason !== 'shut-down' || ageSeconds * 1_000 < graceMs) return null;
+  if (stopReason !== 'shut-down' || isReplica(node) || ageSeconds * 1_000 < graceMs) return null;
   const untrusted = `its certificate is no longer trusted: ${untrustedRemedy}`;
   return {
     subject: id,

@@ -1,5 +1,5 @@
 /**
- * Reports the places, which are zones and Kubernetes clusters, that have lost all their nodes:
+ * Reports the places, which are zones, Kubernetes clusters and the machines of replicas, that have lost all their nodes:
  *
  *     cluster west is cut off or down: node-1, node-2 and node-3 are missing, as seen from vps
  *
@@ -12,12 +12,14 @@ import {
   type Finding,
   groupBy,
   inState,
+  isExpected,
   listOf,
   type NodeStatus,
   type Place,
   placesOf,
 } from '@starling/contract';
 import { type NodeId, truncateText } from '@starling/gossip/format';
+import { hostOfReplica } from '../../core/causes/replica-hosts.js';
 import { placeSubjectOf } from '../../core/causes/subject.js';
 import { mayVanish } from '@starling/telemetry/members/ephemeral/record';
 import { nodeById } from '@starling/telemetry/members/find-node';
@@ -41,8 +43,13 @@ export function lostPlaceFindings(view: FinderView, delayMs = 0): FindingDraft[]
   };
   // If this node has no peers at all, it cannot tell whether a place is down.
   if (asOf.cutOffSince !== undefined || !nodes.some(isMissing)) return [];
-  const expected = nodes.filter(({ state }) => state !== 'left');
-  const memberships = expected.flatMap((node) => placesOf(node.labels).map((place) => ({ node, place })));
+  const expected = nodes.filter((node) => node.state !== 'left' && isExpected(node));
+  const memberships = expected.flatMap((node) =>
+    placesOf(node.labels)
+      // If a machine has a node of its own, the absence of that node explains the absences of the replicas.
+      .filter(({ type }) => type !== 'machine' || hostOfReplica(node, nodes) === undefined)
+      .map((place) => ({ node, place })),
+  );
   return [...groupBy(memberships, ({ place }) => placeSubjectOf(place)).values()].flatMap((group) => {
     const place = group[0]?.place;
     const members = group.map(({ node }) => node);
@@ -145,8 +152,11 @@ function asPartlyBack(draft: FindingDraft, awaited: readonly NodeStatus[], { nam
 /** Sets aside the lost places and the missing machines that lie within larger lost places. */
 export function withLargestPlaces(findings: readonly Finding[]): readonly Finding[] {
   // If two findings concern the same machines, the older finding is from a node that had lost all its peers.
-  const rankOf = ({ cause, about = '' }: Finding): number =>
-    cause === 'cut-off' ? 0 : about.startsWith(placeSubjectOf({ type: 'cluster', name: '' })) ? 1 : 2;
+  // A zone that has lost its only machine is reported as that machine.
+  const rankOf = ({ cause, about = '' }: Finding): number => {
+    const is = (type: Place['type']): boolean => about.startsWith(placeSubjectOf({ type, name: '' }));
+    return [cause === 'cut-off', is('cluster'), is('machine'), true].indexOf(true);
+  };
   const places = findings
     .filter(({ cause, evidence }) => ['zone-unreachable', 'cut-off'].includes(cause) && evidence['zone'] !== undefined)
     .sort((a, b) => b.subject.nodes.length - a.subject.nodes.length || rankOf(a) - rankOf(b));

@@ -1,7 +1,8 @@
+import type { CgroupUsage } from '../cgroup.js';
 import type { Collector } from '../collector.js';
 import { platform } from '../platform.js';
 import { countCpus, parseMemory } from '../../machine/proc.js';
-import { gauge, rounding } from '../reading.js';
+import { gauge, type Measurement, rounding } from '../reading.js';
 
 const cpuCount = gauge('system.cpu.logical.count', '{cpu}', rounding.whole);
 const memoryLimit = gauge('system.memory.limit', 'By', rounding.tenthOfMegabyte);
@@ -16,12 +17,26 @@ export const capacity: Collector = {
     ({ read, readCgroup }) =>
     () => {
       const [cpus, memory] = [read('/proc/stat'), read('/proc/meminfo')];
-      const container = readCgroup();
       return [
         { metric: cpuCount, value: cpus === '' ? platform.cpuCount() : countCpus(cpus) },
         { metric: memoryLimit, value: (memory === '' ? platform.memory() : parseMemory(memory)).total },
-        { metric: containerCpuLimit, value: container.cpuLimit },
-        { metric: containerMemoryLimit, value: container.memoryLimitBytes },
+        ...limitsOf(readCgroup()),
       ];
     },
 };
+
+/** Replaces the collector `capacity` on a replica, to which the machine's CPUs and memory do not belong. */
+export const capacityOfReplica: Collector = {
+  ...capacity,
+  open:
+    ({ readCgroup }) =>
+    () =>
+      limitsOf(readCgroup()).filter(({ value }) => value !== undefined),
+};
+
+function limitsOf({ cpuLimit, memoryLimitBytes }: CgroupUsage): Measurement[] {
+  return [
+    { metric: containerCpuLimit, value: cpuLimit },
+    { metric: containerMemoryLimit, value: memoryLimitBytes },
+  ];
+}
