@@ -14,6 +14,7 @@ import NodeTable from './NodeTable.vue';
 
 defineProps<{ form: ViewName }>();
 const network = useNetwork();
+const { memberNoun: noun, memberTitle } = network;
 const page = usePage();
 const list = useTemplateRef<{ focus: () => void }>('list');
 
@@ -34,7 +35,7 @@ defineExpose({ focus: () => list.value?.focus() });
 <template>
   <section class="panel machines" aria-labelledby="machines-title">
     <header class="panel-head">
-      <h2 id="machines-title">Machines</h2>
+      <h2 id="machines-title">{{ memberTitle }}s</h2>
       <span class="secondary" :role="page.search === '' ? undefined : 'status'">{{ presence }}</span>
       <span class="panel-actions">
         <MixedVersions />
@@ -70,7 +71,7 @@ defineExpose({ focus: () => list.value?.focus() });
       </span>
     </header>
     <p v-if="network.matches.value.size === 0 && page.search !== ''" class="panel-text secondary">
-      None of the {{ formatCount(count) }} machines matches “{{ page.search }}”.
+      None of the {{ formatCount(count) }} {{ noun }}s matches “{{ page.search }}”.
       <button type="button" class="link" @click="page.search = ''">Clear search</button>
     </p>
     <div v-else-if="form === 'map'" class="cells"><NodeMap ref="list" /></div>

@@ -8,8 +8,9 @@ import { usePage } from '../stores/page.js';
 const network = useNetwork();
 const page = usePage();
 
-const groups = computed(() => groupByVersion([...(network.view.value?.nodes.values() ?? [])].map(({ node }) => node)));
-const sentence = computed(() => describeMixedVersions(groups.value));
+const nodes = computed(() => [...(network.view.value?.nodes.values() ?? [])].map(({ node }) => node));
+const groups = computed(() => groupByVersion(nodes.value));
+const sentence = computed(() => describeMixedVersions(groups.value, nodes.value));
 </script>
 
 <template>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** All nodes as a table. */
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue';
-import { describeFinding, printable } from '@starling/contract';
+import { describeFinding, formatMetric, isReplica, printable } from '@starling/contract';
 import { formatCount, formatSpan } from '../domain/format.js';
 import { describePorts, summaryOf } from '../domain/machine-summary.js';
 import { ageSeconds } from '../domain/network-view.js';
@@ -15,6 +15,7 @@ import { sampledOn } from '../stores/steady.js';
 import NodeRow, { type Gauge } from './NodeRow.vue';
 
 const network = useNetwork();
+const { memberTitle } = network;
 const all = useAllValues();
 const summaries = useMachineSummaries();
 const page = usePage();
@@ -65,6 +66,7 @@ function gaugesOf(row: Row): Gauge[] {
       // Decimals matter only when a disk is nearly full.
       number: value === null ? '–' : (100 * value).toFixed(value > 0.99 && value < 1 ? 1 : 0),
       unit: value === null ? '' : '%',
+      ...(column === 'memory' && isReplica(row.known.node) && ownMemoryOf(row)),
       column,
       note: column === 'disk' && row.vitals.mountpoint !== '/' ? printable(row.vitals.mountpoint) : '',
       share: Math.min(1, value ?? 0),
@@ -72,6 +74,11 @@ function gaugesOf(row: Row): Gauge[] {
       trend: summaries.trend(row.known.node.id, column),
     };
   });
+}
+
+/** A replica has no total of memory, so its row shows the bytes of its process. */
+function ownMemoryOf({ known }: Row): Pick<Gauge, 'number' | 'unit'> {
+  return formatMetric(known.readings.get('process.memory.usage'), 'By', '');
 }
 
 const newestRows = computed(() => {
@@ -100,11 +107,11 @@ function summaryFieldsOf({ known: { node } }: Row): { summary: string; ports: st
   return { summary: summaryOf(uptime ?? null, expectations), ports: describePorts(expectations) };
 }
 
-const columns: readonly { column: SortColumn; text: string; kind: string }[] = [
+const columns = computed((): readonly { column: SortColumn; text: string; kind: string }[] => [
   { column: 'state', text: 'State', kind: 'state' },
-  { column: 'name', text: 'Machine', kind: 'name' },
+  { column: 'name', text: memberTitle.value, kind: 'name' },
   ...vitalNames.map((column) => ({ column, text: vitalTitles[column], kind: `gauge of-${column}` })),
-];
+]);
 /** The rows follow the records with the tick of the clock, and follow the user at once. */
 const rows = sampledOn([network.shownMs, order, rowLimit], () => newestRows.value);
 const arrows = { ascending: '↑', descending: '↓', none: '' };

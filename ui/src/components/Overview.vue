@@ -28,6 +28,7 @@ import MessagesPanel from './settings/MessagesPanel.vue';
 const Outlook = defineAsyncComponent(() => import('./Outlook.vue'));
 const PastUsage = defineAsyncComponent(() => import('./metrics/PastUsage.vue'));
 const SearchResults = defineAsyncComponent(() => import('./SearchResults.vue'));
+const TenPodsPanel = defineAsyncComponent(() => import('./gossip/TenPodsPanel.vue'));
 
 const page = usePage();
 const network = useNetwork();
@@ -138,6 +139,7 @@ defineExpose({
     </div>
     <div class="stack column">
       <LiveGossip v-if="machines.length > 1" />
+      <TenPodsPanel v-else-if="network.isOneHost.value && network.newest.value?.asOf.cutOffSince === undefined" />
       <MachinesPanel v-if="!areMachinesWide" ref="machinesPanel" :form="machinesForm" />
       <template v-if="page.pastMs === null && page.search === '' && page.namespace === null">
         <MessagesPanel />

@@ -10,6 +10,7 @@ import {
   groupBy,
   groupByIncident,
   namesOfAffected,
+  nounOfMembers,
   printable,
   startOf,
   titleOf,
@@ -61,7 +62,8 @@ export function attentionOf(view: NetworkView, findings: readonly Finding[]): At
     );
     const isHostedCheck = subject.type === 'network' && evidence['check'] !== undefined && named.size === 1;
     const traits = subject.type === 'zone' || isHostedCheck ? [] : traitsOf(nodes, new Set(named.keys()));
-    const { title, text } = wordsOf(row, isHostedCheck && row.findings.length === 1 ? [...named.values()].join() : '');
+    const host = isHostedCheck && row.findings.length === 1 ? [...named.values()].join() : '';
+    const { title, text } = wordsOf(row, host, nounOf(view, named.keys()));
     return {
       key: row.type === 'cause' ? `${cause}${worst?.isQuiet === true ? ' note' : ''}` : key,
       severity: worst?.isQuiet === false ? worst.severity : 'info',
@@ -75,6 +77,10 @@ export function attentionOf(view: NetworkView, findings: readonly Finding[]): At
     };
   });
   return [...rows, ...rejectionItems(view, findings), ...outlierItems(view, new Set(findings.map(({ node }) => node)))];
+}
+
+function nounOf(view: NetworkView, ids: Iterable<string>): string {
+  return nounOfMembers([...ids].flatMap((id) => view.nodes.get(id)?.node ?? []));
 }
 
 /** Returns a row for each victim, services of the whole network first. The same fault on several machines is one row. */
@@ -123,10 +129,17 @@ function wordsOfVictim(
 }
 
 /** Returns the title that the chat has too, and what the sentence adds to that title. `host` is the machine of a check, or empty. */
-function wordsOf({ type, findings }: FindingRow, host: string): Pick<AttentionItem, 'title' | 'text'> {
+function wordsOf(
+  { type, findings }: FindingRow,
+  host: string,
+  memberNoun: string,
+): Pick<AttentionItem, 'title' | 'text'> {
   const [first, ...others] = findings;
   if (type === 'cause' && others.some(({ name }) => name !== first.name))
-    return { title: titleOf(findings), text: first.text === first.cause ? '' : `such as ${describeFinding(first)}` };
+    return {
+      title: titleOf(findings, memberNoun),
+      text: first.text === first.cause ? '' : `such as ${describeFinding(first)}`,
+    };
   const more = others.length === 0 ? '' : `, and ${formatCount(others.length)} more like it`;
   const hasTitle = [first.statement, first.title, first.harm, first.leads].some((part) => part !== undefined);
   // A cause or a lead has a row of its own, so the facts below the title describe the harm.
@@ -161,10 +174,14 @@ function outlierItems(view: NetworkView, withFindings: ReadonlySet<string>): Att
       const { number, unit } = formatMetric(value, metric.unit, metric.name);
       return `${number} ${unit}`.trim();
     };
+    const noun = nounOf(
+      view,
+      higher.map((node) => node.id),
+    );
     return {
       key: `outlier:${id}`,
       severity: 'info' as const,
-      title: `${higher.length === 1 ? `${highest.name} differs` : `${formatCount(higher.length)} machines differ`} from the rest`,
+      title: `${higher.length === 1 ? `${highest.name} differs` : `${formatCount(higher.length)} ${noun}s differ`} from the rest`,
       text: `${metric.title}: ${higher.length === 1 ? '' : 'up to '}${text(highest.value)}, median ${text(median)}`,
       traits: traitsOf(
         compared.map(({ node }) => node),

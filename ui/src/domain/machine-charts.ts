@@ -101,6 +101,12 @@ const afterDisks: readonly ChartPlan[] = [
   { title: 'Temperature', lines: { 'hw.temperature': '' }, causes: ['temperature'], isOptional: true, minTop: 100 },
 ];
 
+/** A replica has no values of a machine, so these charts take the place of `beforeDisks`. */
+const ofReplica: readonly ChartPlan[] = [
+  { title: 'CPU of the process', lines: { 'process.cpu.time': 'busy' }, minTop: 0.1 },
+  { title: 'Memory of the process', lines: { 'process.memory.usage': 'used' } },
+];
+
 /** As many as there are colours. */
 export const maxLines = 5;
 const mountpointAttribute = 'system.filesystem.mountpoint';
@@ -108,14 +114,22 @@ const mountpointAttribute = 'system.filesystem.mountpoint';
 type Metric = readonly [id: string, info: MetricInfo];
 
 /** Returns a machine's charts. Charts that explain a finding come first. */
-export function chartsOf(definitions: ReadonlyMap<string, MetricInfo>, findings: readonly Finding[]): Chart[] {
+export function chartsOf(
+  definitions: ReadonlyMap<string, MetricInfo>,
+  findings: readonly Finding[],
+  isReplica = false,
+): Chart[] {
   const metrics = [...definitions];
   const planned = (plans: readonly ChartPlan[]): Chart[] =>
     plans.flatMap((plan) => {
       const chart = chartOf(plan, metrics);
-      return chart.lines.length === 0 && plan.isOptional === true ? [] : chart;
+      return chart.lines.length === 0 && (plan.isOptional === true || isReplica) ? [] : chart;
     });
-  const charts = [...planned(beforeDisks), ...fileSystemCharts(metrics), ...planned(afterDisks)];
+  const charts = [
+    ...planned(isReplica ? ofReplica : beforeDisks),
+    ...fileSystemCharts(metrics),
+    ...planned(afterDisks),
+  ];
   const drawn = new Set(charts.flatMap(({ lines }) => lines.flatMap(metricsOfLine)));
   const judged = new Set(findings.map(metricOf));
   const others = metrics.filter(

@@ -14,7 +14,12 @@ export interface ShownMetric {
 }
 
 /** Shown by default, the first that is available. */
-const preferred = ['system.cpu.utilization', 'process.cpu.utilization', 'container.cpu.utilization'];
+const preferred = [
+  'system.cpu.utilization',
+  'process.cpu.utilization',
+  'container.cpu.utilization',
+  'process.cpu.time',
+];
 /** Lower values are noise: one percent of a core, of a disk or of the time. */
 const minTelling = 0.01;
 /** Metrics to choose from. */

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { describeTrace, hopsAt, mainRoute, type Trace } from './spread.js';
 
+const members = (length: number, labels = {}) => Array.from({ length }, () => ({ labels }));
+
 const arrivals = [
   { node: 'b', via: 'a', delaySeconds: 0.002, hops: 1 },
   { node: 'c', via: 'b', delaySeconds: 0.102, hops: 2 },
@@ -13,8 +15,9 @@ it('a hop begins when its sender has the record, and takes its measured time', (
 });
 
 it('a record has reached all machines only if all have reported', () => {
-  expect(describeTrace(trace, 'a', 3)).toBe('A record of a reaches all machines in 102 ms.');
-  expect(describeTrace(trace, 'a', 4)).toBe('A record of a reaches 2 of the 3 others in 102 ms.');
+  expect(describeTrace(trace, 'a', members(3))).toBe('A record of a reaches all machines in 102 ms.');
+  expect(describeTrace(trace, 'a', members(4))).toBe('A record of a reaches 2 of the 3 others in 102 ms.');
+  expect(describeTrace(trace, 'a', members(3, { 'starling.replica': 'true' }))).toContain('reaches all pods');
 });
 
 it('the main route leads to the chosen machine, or else to the last machine and into each place', () => {

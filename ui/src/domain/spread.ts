@@ -1,5 +1,5 @@
 /** Plays a measured trace, slowed down. */
-import type { TraceResponse } from '@starling/contract';
+import { type Labelled, nounOfMembers, type TraceResponse } from '@starling/contract';
 import { formatCount } from './format.js';
 
 export type Trace = NonNullable<TraceResponse['trace']>;
@@ -66,14 +66,16 @@ export function delayText(seconds: number): string {
   return seconds < 1 ? `${Math.round(1_000 * seconds)} ms` : `${seconds.toFixed(2)} s`;
 }
 
-export function describeTrace(trace: Trace, originName: string, machineCount: number): string {
+/** @param nodes the members that sign or report records */
+export function describeTrace(trace: Trace, originName: string, nodes: readonly Labelled[]): string {
+  const noun = nounOfMembers(nodes);
   const { arrivals, unreported, isSampled } = trace;
-  if (arrivals.length === 0) return `No machine has reported the record of ${originName}.`;
+  if (arrivals.length === 0) return `No ${noun} has reported the record of ${originName}.`;
   const reached = formatCount(arrivals.length);
   const others = isSampled
-    ? `${reached} of ${formatCount(arrivals.length + unreported.length)} sampled machines`
-    : arrivals.length >= machineCount - 1
-      ? 'all machines'
-      : `${reached} of the ${formatCount(machineCount - 1)} others`;
+    ? `${reached} of ${formatCount(arrivals.length + unreported.length)} sampled ${noun}s`
+    : arrivals.length >= nodes.length - 1
+      ? `all ${noun}s`
+      : `${reached} of the ${formatCount(nodes.length - 1)} others`;
   return `A record of ${originName} reaches ${others} in ${delayText(totalSeconds(trace))}.`;
 }

@@ -46,12 +46,12 @@ const pauseMs = 5 * 60_000;
 const plural = (count: number, one: string, several: string): string =>
   `${formatCount(count)} ${count === 1 ? one : several}`;
 /** Texts of entries with several events, by kind. */
-const summaries: Readonly<Record<string, (events: number, nodes: number) => string>> = {
-  joined: (_, nodes) => `${plural(nodes, 'machine', 'machines')} joined`,
-  left: (_, nodes) => `${plural(nodes, 'machine', 'machines')} shut down`,
-  forgotten: (_, nodes) => `${plural(nodes, 'machine was', 'machines were')} removed from the list`,
-  recovered: (_, nodes) => `${plural(nodes, 'machine', 'machines')} recovered`,
-  absence: (_, nodes) => `Kubernetes gives the reason why ${plural(nodes, 'machine is', 'machines are')} absent`,
+const summaries: Readonly<Record<string, (events: number, nodes: number, noun: string) => string>> = {
+  joined: (_, nodes, noun) => `${plural(nodes, noun, `${noun}s`)} joined`,
+  left: (_, nodes, noun) => `${plural(nodes, noun, `${noun}s`)} shut down`,
+  forgotten: (_, nodes, noun) => `${plural(nodes, `${noun} was`, `${noun}s were`)} removed from the list`,
+  recovered: (_, nodes, noun) => `${plural(nodes, noun, `${noun}s`)} recovered`,
+  absence: (_, nodes, noun) => `Kubernetes gives the reason why ${plural(nodes, `${noun} is`, `${noun}s are`)} absent`,
   refused: (events) => `${formatCount(events)} reports of rejected records or connections`,
   certificate: (events) => `${formatCount(events)} events about certificates`,
   connection: (events) => `${plural(events, 'connection', 'connections')} opened or closed`,
@@ -73,7 +73,11 @@ export function repeatsIncident({ event: { type, conditions } }: DatedEvent): bo
 }
 
 /** Returns the entries, newest first. */
-export function timelineEntries(events: readonly DatedEvent[], incidents: readonly DatedIncident[]): TimelineEntry[] {
+export function timelineEntries(
+  events: readonly DatedEvent[],
+  incidents: readonly DatedIncident[],
+  memberNoun = 'machine',
+): TimelineEntry[] {
   const items = [...events.map(groupOfEvent), ...incidents.map(groupOfIncident)];
   const groups: Group[] = [];
   const newest = new Map<string, Group>();
@@ -86,7 +90,7 @@ export function timelineEntries(events: readonly DatedEvent[], incidents: readon
       groups.push(next);
     }
   }
-  return groups.map(entryOf).reverse();
+  return groups.map((group) => entryOf(group, memberNoun)).reverse();
 }
 
 function kindOf({ type }: TimelineEvent): string {
@@ -111,7 +115,7 @@ function groupOfIncident(incident: DatedIncident): Group {
   };
 }
 
-function entryOf(group: Group): TimelineEntry {
+function entryOf(group: Group, memberNoun: string): TimelineEntry {
   const { kind, items } = group;
   const [first] = items;
   const ends = items.map(({ incident, atMs }) => (incident === null ? atMs : (incident.untilMs ?? Infinity)));
@@ -122,7 +126,7 @@ function entryOf(group: Group): TimelineEntry {
       (worst, { severity }) => (severityRank[severity] > severityRank[worst] ? severity : worst),
       first.severity,
     ),
-    text: textOf(group),
+    text: textOf(group, memberNoun),
     fromMs: first.atMs,
     untilMs: Number.isFinite(untilMs) ? untilMs : null,
     isProblem: first.incident !== null,
@@ -131,13 +135,19 @@ function entryOf(group: Group): TimelineEntry {
   };
 }
 
-function textOf({ kind, items }: Group): string {
+function textOf({ kind, items }: Group, memberNoun: string): string {
   const [first, ...others] = items;
   if (others.length === 0) return first.text;
   const nodes = new Set(items.map(({ node }) => node)).size;
   // The phrases of a cause are about nodes, not about a pair, a zone or a service.
   if (first.incident === null || first.node === null)
-    return summaries[kind]?.(items.length, nodes) ?? `${first.text} (and ${formatCount(others.length)} more like it)`;
-  const title = titleOf([first.incident.finding, ...others.flatMap(({ incident }) => incident?.finding ?? [])]);
+    return (
+      summaries[kind]?.(items.length, nodes, memberNoun) ??
+      `${first.text} (and ${formatCount(others.length)} more like it)`
+    );
+  const title = titleOf(
+    [first.incident.finding, ...others.flatMap(({ incident }) => incident?.finding ?? [])],
+    memberNoun,
+  );
   return printable(nodes === 1 ? `${title}, ${formatCount(items.length)} times` : title);
 }

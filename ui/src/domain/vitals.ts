@@ -1,5 +1,5 @@
 /** The three values that compare machines at a glance. */
-import type { Finding } from '@starling/contract';
+import { type Finding, isReplica } from '@starling/contract';
 import type { KnownNode } from './network-view.js';
 
 /** Up to this number, the page requests all values of all nodes, and shows the table beside the graph. */
@@ -49,6 +49,7 @@ export function vitalsOf({ node, readings }: KnownNode, all: KnownNode['readings
     const path = mountpointOf(id);
     if (path !== undefined && value > (disk ?? -1)) [disk, mountpoint] = [value, path];
   }
-  const cpu = values.get('system.cpu.utilization') ?? null;
+  // The rate of a process's CPU time is its share of one CPU.
+  const cpu = values.get(isReplica(node) ? 'process.cpu.time' : 'system.cpu.utilization') ?? null;
   return { cpu, memory: values.get('system.memory.utilization') ?? null, disk, mountpoint };
 }

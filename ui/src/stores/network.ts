@@ -15,7 +15,7 @@ import {
   type Ref,
   type ShallowRef,
 } from 'vue';
-import { type Finding, findingsOwnedBy, groupByEach, sortFindings } from '@starling/contract';
+import { type Finding, findingsOwnedBy, groupByEach, nounOfMembers, sortFindings } from '@starling/contract';
 import { findingsOf } from '@starling/monitor/status-findings';
 import { withOtherSides } from '@starling/monitor/members/links/other-sides';
 import type { Disagreement, Fallback, GatewayStatus, StreamMessage, UpstreamStatus } from '@starling/contract';
@@ -66,6 +66,9 @@ export interface Network extends ColourMetric {
   readonly status: ComputedRef<ConnectionStatus>;
   /** Name of the node whose view is shown. */
   readonly fromName: ComputedRef<string>;
+  /** The noun that fits all shown members, such as `machine` or `pod`, and that noun at the start of a title. */
+  readonly memberNoun: ComputedRef<string>;
+  readonly memberTitle: ComputedRef<string>;
   /** True for a network of one machine, whose pages need not say where something is. */
   readonly isOneHost: ComputedRef<boolean>;
   /** True if the shown node runs without the monitor. Such a node knows who reports, but not whether all is well. */
@@ -290,8 +293,11 @@ export function provideNetwork(): Network {
   );
   const events = useEvents(newest, timeline);
   const log = useIncidentLog(newest, presentFindings, { from: '24h' });
+  const memberNoun = computed(() => nounOfMembers(Array.from(view.value?.nodes.values() ?? [], ({ node }) => node)));
   const network: Network = {
     view,
+    memberNoun,
+    memberTitle: computed(() => memberNoun.value.replace(/^./, (letter) => letter.toUpperCase())),
     newest,
     nowMs,
     shownMs: computed(() => (page.pastMs === null ? nowMs.value : (view.value?.readAtMs ?? page.pastMs))),
@@ -304,6 +310,7 @@ export function provideNetwork(): Network {
       return timelineEntries(
         shown,
         log.incidents.value.filter(({ finding }) => finding.role !== 'affected'),
+        memberNoun.value,
       );
     }),
     targets,

@@ -1,6 +1,7 @@
 /** The latest measured spreading of a record. The nodes measure only while a visible page keeps asking. */
 import { computed, type ComputedRef, type Ref, shallowRef, watch } from 'vue';
 import { useIdle } from '@vueuse/core';
+import { isProgram } from '@starling/contract';
 import { fetchTrace } from '../api/rest.js';
 import { describeTrace, type Trace } from '../domain/spread.js';
 import { nameOf } from '../domain/network-view.js';
@@ -27,12 +28,15 @@ export function useTrace(origin: () => string | null = () => null): ShownTrace {
   const page = usePage();
   const { idle } = useIdle(unattendedAfterMs);
   const trace = shallowRef<Trace | null>(null);
-  const machineCount = computed(
-    () => [...(network.newest.value?.nodes.values() ?? [])].filter(({ node }) => node.state !== 'left').length,
+  // A program reports no arrival.
+  const nodes = computed(() =>
+    [...(network.newest.value?.nodes.values() ?? [])].flatMap(({ node }) =>
+      node.state === 'left' || isProgram(node) ? [] : node,
+    ),
   );
   const { answer, error } = usePoll({
     wanted: () =>
-      page.pastMs === null && !page.isPaused && machineCount.value > 1 ? `${origin()} ${idle.value}` : null,
+      page.pastMs === null && !page.isPaused && nodes.value.length > 1 ? `${origin()} ${idle.value}` : null,
     intervalMs: (_count, latest) => {
       if (latest?.response.state === 'measuring') return measuringIntervalMs;
       return idle.value || latest?.response.state !== 'waiting'
@@ -56,8 +60,9 @@ export function useTrace(origin: () => string | null = () => null): ShownTrace {
     const { value: view } = network.newest;
     if (page.pastMs !== null) return 'The gossip of the past is not recorded.';
     if (trace.value !== null && view !== null)
-      return describeTrace(trace.value, nameOf(view, trace.value.origin), machineCount.value);
+      return describeTrace(trace.value, nameOf(view, trace.value.origin), nodes.value);
     if (answer.value?.response.state === 'off') return `${network.fromName.value} is set not to measure the gossip.`;
+    if (nodes.value.length <= 1) return 'The way of a record is measured among nodes, and programs report no arrival.';
     return error.value ?? 'Measuring how a record spreads ...';
   });
   return { trace, sentence };

@@ -34,6 +34,7 @@ const props = defineProps<{
 }>();
 const emit = defineEmits<{ select: [id: string] }>();
 const network = useNetwork();
+const { memberNoun: noun } = network;
 const page = usePage();
 const container = useTemplateRef<HTMLElement>('container');
 const { width } = useElementSize(container);
@@ -125,7 +126,7 @@ onBeforeUnmount(() => canvas.value?.destroy());
       class="canvas"
       :class="{ pointed: hovered !== null }"
       role="img"
-      :aria-label="`${looks.size} machines with ${mesh.links.length} known connections`"
+      :aria-label="`${looks.size} ${noun}s with ${mesh.links.length} known connections`"
     />
     <template v-if="width > 0">
       <div v-for="{ place, labels, hinge, arrival } in groups" :key="place.key" data-testid="place">

@@ -24,6 +24,7 @@ const props = defineProps<{
 }>();
 const emit = defineEmits<{ select: [id: string] }>();
 const network = useNetwork();
+const { memberNoun: noun } = network;
 const page = usePage();
 const viewport = useWindowSize();
 const count = computed(() => network.view.value?.nodes.size ?? 0);
@@ -47,7 +48,8 @@ const legend = computed(() => {
   const { trace, reporters, mesh } = props;
   const slowdown = trace === null ? 1 : slowdownOf(trace);
   const connections = `${formatCount(mesh.links.length)} ${mesh.links.length === 1 ? 'connection' : 'connections'}`;
-  const source = reporters < count.value ? ` known from ${reporters} of ${formatCount(count.value)} machines` : '';
+  const source =
+    reporters < count.value ? ` known from ${reporters} of ${formatCount(count.value)} ${noun.value}s` : '';
   const dashes = mesh.links.some(({ tcpReason }) => tcpReason !== null) ? ' Dashed lines use TCP.' : '';
   return [
     trace !== null && `Each arrow is a measured delivery${slowdown > 1 ? `, played ${slowdown} times slower` : ''}.`,
@@ -72,7 +74,7 @@ const legend = computed(() => {
       </span>
     </header>
     <p v-if="count <= 1" class="panel-text secondary">
-      {{ network.fromName.value }} is the only machine. With a second one, each tells you when the other fails.
+      {{ network.fromName.value }} is the only {{ noun }}. With a second one, each tells you when the other fails.
       <PageLink name="settings" action="add-machine">Add a machine</PageLink>
     </p>
     <template v-else>

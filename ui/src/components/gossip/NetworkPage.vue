@@ -20,6 +20,7 @@ import ReachCurve from './ReachCurve.vue';
 const MachineProof = defineAsyncComponent(() => import('./MachineProof.vue'));
 
 const network = useNetwork();
+const { memberNoun: noun, memberTitle } = network;
 const page = usePage();
 const { mesh, reporters } = useMesh(() => (network.view.value?.nodes.size ?? 0) > 1);
 const answers = computed(() => (mesh.value && network.view.value ? answersOf(mesh.value, network.view.value) : []));
@@ -73,7 +74,7 @@ const rows = computed(() => [
       <ChoiceMenu
         v-if="network.metric.value !== null"
         label="Choose a metric"
-        title="Show on each machine"
+        :title="`Show on each ${noun}`"
         :choices="metrics"
         :selected="network.metric.value.id"
         @choose="(id) => (page.metric = id)"
@@ -102,7 +103,7 @@ const rows = computed(() => [
           <label class="panel-actions secondary">
             Signed by
             <select v-model="origin" class="field">
-              <option value="">each machine in turn</option>
+              <option value="">each {{ noun }} in turn</option>
               <option v-for="{ id, name } in signers" :key="id" :value="id">{{ name }}</option>
             </select>
           </label>
@@ -112,7 +113,7 @@ const rows = computed(() => [
           <table class="ruled" data-testid="arrivals" :data-origin="nameOfNode(trace.origin)">
             <thead class="small secondary">
               <tr>
-                <th v-for="title in ['Machine', 'Delay', 'From', 'Hops']" :key="title" scope="col">{{ title }}</th>
+                <th v-for="title in [memberTitle, 'Delay', 'From', 'Hops']" :key="title" scope="col">{{ title }}</th>
               </tr>
             </thead>
             <tbody>
@@ -124,8 +125,8 @@ const rows = computed(() => [
           </table>
         </template>
         <p class="panel-text small secondary">
-          A delay is the time that the record waited on each machine, plus half the round trip of each connection.
-          <template v-if="signers.length > maxReporters">About {{ maxReporters }} random machines report.</template>
+          A delay is the time that the record waited on each {{ noun }}, plus half the round trip of each connection.
+          <template v-if="signers.length > maxReporters">About {{ maxReporters }} random {{ noun }}s report.</template>
         </p>
       </section>
     </div>

@@ -19,6 +19,7 @@ const props = defineProps<{
 }>();
 const emit = defineEmits<{ toggle: [] }>();
 const network = useNetwork();
+const { memberNoun: noun } = network;
 const minWidthForLongNotes = 220;
 
 const note = computed(() => {
@@ -50,7 +51,7 @@ const style = computed(() => {
       <span class="name">
         <strong :class="canFold ? 'link' : 'secondary'">
           <span v-if="canFold" aria-hidden="true">{{ frame.isFolded ? '▸ ' : '▾ ' }}</span>{{
-            printable(place.name) || (isOnly ? 'all machines' : 'no zone')
+            printable(place.name) || (isOnly ? `all ${noun}s` : 'no zone')
           }}</strong
         >
         <span v-if="canFold" class="secondary">{{ ` ${formatCount(place.machines.length)}` }}</span>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The charts of one machine, with one time range and one cursor. */
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue';
-import { type Finding, type MetricInfo, printable } from '@starling/contract';
+import { type Finding, isReplica, type MetricInfo, printable } from '@starling/contract';
 import { formatSince, formatTimeOfDay } from '../../domain/format.js';
 import {
   type ChartFacts,
@@ -91,7 +91,7 @@ watch(
   () => {
     const { value: answer } = history.answer;
     definitions.value = new Map([...(answer?.metrics ?? []), ...(props.details.newest.value?.metrics ?? [])]);
-    charts.value = chartsOf(definitions.value, props.findings);
+    charts.value = chartsOf(definitions.value, props.findings, isReplica(props.known.node));
     const { findings, incidents } = props;
     drafts.value = charts.value.flatMap((chart) => {
       const median = medians.answer.value?.get(comparedLine(chart) ?? '');

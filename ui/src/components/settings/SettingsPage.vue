@@ -26,6 +26,7 @@ import TestMessage from './TestMessage.vue';
 
 const maxMachines = 12;
 const network = useNetwork();
+const { memberTitle } = network;
 const page = usePage();
 const editing = usePolicyEditing();
 const receivers = useReceivers();
@@ -119,7 +120,7 @@ watch([() => page.action, addMachineHeading], () => page.action === 'add-machine
         </template>
       </section>
       <section class="panel setting" aria-labelledby="machines-title" data-testid="machine-settings">
-        <h2 id="machines-title">Machines</h2>
+        <h2 id="machines-title">{{ memberTitle }}s</h2>
         <ul class="entries">
           <li v-for="{ id, name, state, words, version } in machines.slice(0, maxMachines)" :key="id">
             <span>
