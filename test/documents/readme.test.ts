@@ -1,6 +1,7 @@
 /** Every command of the README, of the tour of the demo and of the short way to install hosts is run by a test. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { stepsForTenPods } from '@starling/contract';
 import { expect, it } from 'vitest';
 import {
   clusterLines,
@@ -12,6 +13,7 @@ import {
   operatorWalkthrough,
   optionsWalkthrough,
   readmeLine,
+  tenPodsLine,
 } from '../support/readme-commands.js';
 
 const textOf = (path: string): string => readFileSync(join(import.meta.dirname, '..', '..', path), 'utf8');
@@ -34,7 +36,7 @@ it('each command of the first pages has a test, and each tested command is on on
   const commands = [
     ...new Set([...inReadme, ...[textOf('docs/start/demo.md'), hostsIntroduction].flatMap(commandsIn)]),
   ];
-  const readByTests = [...Object.values(clusterLines), composeLine].map(readmeLine);
+  const readByTests = [...Object.values(clusterLines), tenPodsLine, composeLine].map(readmeLine);
   const tested = [...[...steps, ...commandsRunElsewhere].map(({ command }) => command), ...readByTests];
   expect(commands.sort(), 'Update test/support/readme-commands.ts').toEqual(tested.sort());
 });
@@ -48,6 +50,12 @@ it('the test plays the tour of the demo in the order of its page', () => {
   const inSecondTerminal = (command: string): boolean => command.startsWith('npx ');
   const played = demoWalkthrough.map(({ command }) => command).filter(inSecondTerminal);
   expect(commandsIn(textOf('docs/start/demo.md')).filter(inSecondTerminal)).toEqual(played);
+});
+
+it('the README, the start page and the web UI have the same command for ten pods', () => {
+  const line = readmeLine(tenPodsLine);
+  expect(commandsIn(textOf('docs/start/kubernetes.md'))).toContain(line);
+  expect(stepsForTenPods('starling/starling').map(({ text }) => text)).toEqual([line]);
 });
 
 it('the page about hosts installs the tarball that `npm pack` makes', () => {

@@ -117,6 +117,9 @@ export const clusterLines = {
   portForward: /^kubectl .*port-forward /,
 } as const;
 
+/** The line that test/hosts/kubernetes/ten-pods.test.ts reads from the README and runs on a cluster of one machine. */
+export const tenPodsLine = /^helm upgrade .*node\.replicas=10/;
+
 /** The line that test/hosts/compose/readme.test.ts reads from the README and runs on a Docker engine. */
 export const composeLine = /docker compose up/;
 

@@ -62,6 +62,10 @@
 {{- fail "rbac.limitToWorkloadNamespaces: each namespace gets a Role, so node.workloadNamespaces must name 1 to 50 existing namespaces, without * and !" -}}
 {{- end -}}
 {{- end -}}
+{{- /* Helm does not tell a given value from the default, which `--reuse-values` passes on too. */ -}}
+{{- if and (eq .Values.node.kind "DaemonSet") .Values.node.replicas (ne (int .Values.node.replicas) 3) -}}
+{{- fail (printf "node.replicas: a DaemonSet runs one pod on each machine. Remove node.replicas, or run %d pods with: --set node.kind=StatefulSet,node.replicas=%[1]d,node.persistence.enabled=true" (int .Values.node.replicas)) -}}
+{{- end -}}
 {{- if and .Values.node.persistence.enabled (eq .Values.node.kind "DaemonSet") -}}
 {{- fail "node.persistence.enabled: a DaemonSet cannot have a volume per pod; use node.kind=StatefulSet" -}}
 {{- end -}}

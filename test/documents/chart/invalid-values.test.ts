@@ -10,6 +10,7 @@ const certManager = [...bareCluster, '--api-versions', 'cert-manager.io/v1'];
 const invalidValues: readonly (readonly [readonly string[], RegExp])[] = [
   [['node.replica=5'], /replica.*not allowed/],
   [['node.replicas=0'], /replicas/],
+  [['node.replicas=10'], /one pod on each machine.*--set node.kind=StatefulSet,node.replicas=10,/],
   [['node.kind=Deployment'], /kind/],
   [['node.connectionRatio=1.5'], /connectionRatio/],
   [['node.connectionRatio=0'], /connectionRatio/],
@@ -57,6 +58,7 @@ describe.skipIf(helmSkipReason !== '')(`invalid values${helmSkipReason}`, () => 
 
   it('are not confused with valid ones', () => {
     const valid = [
+      'node.kind=StatefulSet',
       'node.replicas=5',
       'node.connectionRatio=0.3',
       'node.sampleInterval=500ms',
