@@ -362,6 +362,15 @@ export const stages = [
     ],
   },
   {
+    name: 'ten-pods',
+    isInGate: false,
+    hangMinutes: 40,
+    tools: ['chromium', 'helm4'],
+    cluster: ['--machines', '1'],
+    needsOwnCluster: true,
+    steps: [{ files: [`${kubernetes}/ten-pods.test.ts`] }],
+  },
+  {
     name: 'variants',
     isInGate: false,
     hangMinutes: 120,
