@@ -72,7 +72,7 @@ const table = {
     class: 'obstacle',
     text: 'the data directory has no room for more series',
     remedy:
-      'Free or enlarge the volume of the data directory. Each 200 series need 11 MB of free space, and take 3.6 MB.',
+      'Free or enlarge the volume of the data directory. Each 200 series need 17 MB of free space, and take 5.4 MB.',
   },
   'no-engine-access': {
     class: 'obstacle',

@@ -67,6 +67,7 @@ describe('parsePrometheusText', () => {
     ['a { b = "1" , } 2', { labels: { b: '1' }, value: 2 }],
     ['a{} 2 0', { labels: {}, value: 2 }],
     ['a{b="\\x"} 1', { labels: { b: '\\x' } }],
+    ['#\u00A0TYPE\u00A0a\u00A0counter\na 3', { type: 'counter' }],
     ['a nan', { value: Number.NaN }],
     ['a -infinity', { value: -Infinity }],
     ['{"my.metric", "my.label"="x"} 3', { name: 'my.metric', labels: { 'my.label': 'x' }, value: 3 }],

@@ -55,10 +55,7 @@ const typesBySuffix: ReadonlyMap<string, readonly DeclaredType[]> = new Map([
 const quoted = String.raw`"((?:[^"\\]|\\[^])*)"`;
 /** The name, or the opening brace and the quoted name. */
 const sampleStart = new RegExp(String.raw`^(?:([a-zA-Z_:][\w:]*)|\{[ \t]*${quoted}[ \t]*(?:,|(?=\})))`);
-const metadataLine = new RegExp(
-  String.raw`^#[ \t]*(TYPE|HELP)[ \t]+(?:([a-zA-Z_:][\w:]*)|${quoted})(?:[ \t]+(.*))?$`,
-  's',
-);
+const metadataLine = new RegExp(String.raw`^#\s*(TYPE|HELP)\s+(?:([a-zA-Z_:][\w:]*)|${quoted})(?:\s+(.*))?$`, 's');
 const labelPair = new RegExp(
   String.raw`[ \t]*(?:([a-zA-Z_]\w*)|${quoted})[ \t]*=[ \t]*${quoted}[ \t]*(?:,|(?=\}))`,
   'y',

@@ -226,9 +226,10 @@ export function machineExposition(
   const metrics = view.metrics([node.id]);
   if (userSeries === undefined) return [...expose([node], metrics, options, machineFamilies)].join('');
   const measured = Object.fromEntries(Object.entries(metrics).filter(([, { name }]) => reservedName.test(name)));
+  const withCluster = labelsOf(node, kubernetesClusterOf(node.labels));
   const ownLabelsOf = (labels: Labels): string => {
     const own = toLabels(labels, nodeLabels);
-    const common = labelsOf(node, Object.hasOwn(own, clusterLabel) ? null : kubernetesClusterOf(node.labels));
+    const common = Object.hasOwn(own, clusterLabel) ? labelsOf(node, null) : withCluster;
     return Object.keys(own).length === 0 ? common : `${common},${formatLabels(own)}`;
   };
   return [

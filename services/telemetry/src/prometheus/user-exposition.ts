@@ -59,17 +59,17 @@ function nameSeries(series: OriginalSeries, ownFamilies: ReadonlySet<string>): N
  * summary `x` and another file the gauge `x_count`. A strict parser would otherwise reject the whole page.
  */
 function withoutConflicts(named: readonly NamedSeries[]): readonly NamedSeries[] {
-  const claimants = new Map<string, Set<string>>();
   const namesOf = ({ family, type }: NamedSeries): string[] =>
     hasParts(type) ? partSuffixes.map((suffix) => family + suffix) : [family];
-  for (const one of named)
-    for (const name of namesOf(one))
-      claimants.set(name, (claimants.get(name) ?? new Set<string>()).add(`${one.type} ${one.family}`));
-  return named.map((one) =>
-    hasParts(one.type) && namesOf(one).some((name) => claimants.get(name)?.size !== 1)
-      ? { ...one, family: one.name, type: 'untyped' }
-      : one,
-  );
+  const keyOf = ({ family, type }: NamedSeries): string => `${type} ${family}`;
+  // Most series follow a series of their own family, so the first test spares most of the work.
+  const starts = named.filter(({ family, type }, i) => family !== named[i - 1]?.family || type !== named[i - 1]?.type);
+  const families = [...new Map(starts.map((one) => [keyOf(one), one])).values()];
+  const claims = groupBy(families.flatMap(namesOf), (name) => name);
+  const isContested = (one: NamedSeries): boolean => namesOf(one).some((name) => claims.get(name)?.length !== 1);
+  const dissolved = new Set(families.filter((one) => hasParts(one.type) && isContested(one)).map(keyOf));
+  if (dissolved.size === 0) return named;
+  return named.map((one) => (dissolved.has(keyOf(one)) ? { ...one, family: one.name, type: 'untyped' } : one));
 }
 
 function hasParts(type: PrometheusFamily['type']): boolean {
