@@ -44,5 +44,7 @@ export interface Engine {
   rememberedPeers(): readonly RememberedPeer[];
   /** Whether an address from discovery leads to a member that is alive, or to this node itself. */
   hasRunningSeed(): boolean;
+  /** Whether this node has compared its store with all its peers, and has reported every member that runs (PROTOCOL 8.22). */
+  knowsAllMembers(): boolean;
   statistics(): EngineStatistics;
 }

@@ -118,6 +118,7 @@ class GossipEngine implements Engine {
     this.#overlay = new Overlay(this.#context, this.#outbox, this.#connections);
     this.#detector = new FailureDetector(this.#context, {
       onSuspected: (origins) => this.#onSuspected(origins),
+      onUnheard: () => this.#watchedNodes.askForSamples(),
       onArchived: (origin) => this.#archive(origin),
       onExpired: (origin) => this.#forget(origin),
       isDismissed: (origin) => this.#dismissals.covers(origin),
@@ -206,6 +207,10 @@ class GossipEngine implements Engine {
 
   hasRunningSeed(): boolean {
     return this.#overlay.addresses.hasRunningSeed;
+  }
+
+  knowsAllMembers(): boolean {
+    return this.#admission.pendingVerifications === 0 && this.#detector.hasHeardAll();
   }
 
   statistics(): EngineStatistics {
@@ -363,13 +368,9 @@ class GossipEngine implements Engine {
     if (bytes === null) return this.#connections.refuse(peer, 'malformed message');
     const message = decodeMessage(bytes);
     if (message === null && !isUnknownMessage(bytes)) return this.#connections.refuse(peer, 'malformed message');
-    this.#context.emit({
-      type: 'message-counted',
-      direction: 'received',
-      kind: message?.type ?? 'unknown',
-      bytes: received.length,
-      bundles: message?.type === 'push' ? message.bundles.length : 0,
-    });
+    const kind = message?.type ?? 'unknown';
+    const bundles = message?.type === 'push' ? message.bundles.length : 0;
+    this.#context.emit({ type: 'message-counted', direction: 'received', kind, bytes: received.length, bundles });
     if (message === null) return;
     if (peer.phase === 'connected') this.#dispatchMessage(peer, message);
     else this.#connections.onHandshakeMessage(peer, message, bytes);

@@ -235,6 +235,10 @@ export const limits = {
   maxLossReporters: 8,
   /** Minimum from suspect to failed, if an origin became suspect late, or if this node had no peer. */
   minSuspectPeriods: 3,
+  /** How long a replica is kept after its farewell, so that the farewell can spread. */
+  leftReplicaMs: 1_000,
+  /** How long a program that is a replica is kept after it has failed. */
+  failedReplicaMs: 15_000,
   /** Protocol periods before a member counts in the view digest. */
   settledPeriods: 5,
   /** How far a node that is catching up keeps the deadlines of all members ahead. */

@@ -99,6 +99,8 @@ export type EngineEvent =
       readonly previous: MemberState | null;
       readonly incarnation: number;
     }
+  /** Only old bundles of an origin have arrived, and it may be alive. Its first `member-changed` follows (PROTOCOL 8.22). */
+  | { readonly type: 'member-unheard'; readonly origin: NodeId }
   /** No credential of an origin is trusted any longer, until the next `credential-admitted`. The origin stays known. */
   | { readonly type: 'member-untrusted'; readonly origin: NodeId }
   /** A peer still stores this bundle of an origin that this node has forgotten. */

@@ -23,6 +23,7 @@ export const otherPlans: Sizes = {
   branches: { nodes: 14, seconds: 120, seeds: [1] },
   'branches-of-three': { nodes: 20, seconds: 180, seeds: [1] },
   newcomer: { nodes: 200, seconds: 25, seeds: [1] },
+  'late-joiner': { nodes: 3, seconds: 600, seeds: [1, 2, 3, 4] },
   'churn-observer': { nodes: 30, seconds: 130, seeds: [1] },
   joining: { nodes: 6, seconds: 10, seeds: [1] },
   'joining-in-zones': { nodes: 24, seconds: 10, seeds: [1] },

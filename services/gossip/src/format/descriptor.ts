@@ -180,13 +180,18 @@ export function decodeDescriptor(payload: Uint8Array): Descriptor | null {
 /** Labels that name the zone of a node; the first label that the node has counts. */
 const zoneLabels = ['topology.kubernetes.io/zone', 'zone'] as const;
 
-/** The zone that a descriptor names; null if none. Skips the metrics, because a node reads this of every member. */
-export function readZone(payload: Uint8Array): string | null {
+/** Returns null for invalid bytes. Skips the metrics, because a node reads the labels of every member. */
+export function readDescriptorLabels(payload: Uint8Array): Descriptor['labels'] | null {
   const reader = new Reader(payload);
   reader.text(max.nameBytes);
   reader.text(max.versionBytes);
   const labels = readLabels(reader);
-  if (reader.failed) return null;
+  return reader.failed ? null : labels;
+}
+
+/** The zone that a descriptor names; null if none. */
+export function readZone(payload: Uint8Array): string | null {
+  const labels = readDescriptorLabels(payload) ?? {};
   return zoneLabels.map((key) => labels[key]).find((value) => value !== undefined && value !== '') ?? null;
 }
 

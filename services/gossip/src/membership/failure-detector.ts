@@ -12,10 +12,14 @@ import type { Context } from '../state/context.js';
 import type { Origin } from '../state/origin.js';
 import type { StoredBundle } from '../state/stored-bundle.js';
 import { compareLossReport } from './lost-peers.js';
+import { isGoneReplica, noteReplica } from './replicas.js';
+import { UnheardMembers } from './unheard-members.js';
 
 export interface FailureDetectorListener {
   /** These origins became suspect. Perhaps only their newest bundles are missing here. */
   onSuspected(origins: readonly Origin[]): void;
+  /** This node expects a sample from members that it has not heard yet. */
+  onUnheard(): void;
   /** `retentionMs` have passed since the next bundle of a failed origin was due, or since a farewell: it is now kept only to be shown. */
   onArchived(origin: Origin): void;
   /** An origin must be forgotten. */
@@ -37,11 +41,13 @@ interface Heartbeat {
 export class FailureDetector {
   readonly #context: Context;
   readonly #listener: FailureDetectorListener;
+  readonly #unheard: UnheardMembers;
   /** Until then no member becomes suspect, since this node is catching up. */
   #graceUntilMs = 0;
   /** When this node was last without any peer. */
   #cutOffAtMs = Number.NEGATIVE_INFINITY;
   #startedAtMs = 0;
+  #firstPeerAtMs = 0;
   /** The time from suspect to failed for the members of the last roll call. */
   #rollCallTimeoutMs: number = limits.rollCallTimeoutMs;
   /** The origins that had failed in an earlier life of this node, until their records are restored. */
@@ -50,6 +56,11 @@ export class FailureDetector {
   constructor(context: Context, listener: FailureDetectorListener) {
     this.#context = context;
     this.#listener = listener;
+    this.#unheard = new UnheardMembers(context, {
+      ask: () => listener.onUnheard(),
+      examine: (origin, canAsk) => this.#examineUnheard(origin, canAsk),
+      onReportedLost: (origin, reporter) => this.onReportedLost(origin, reporter),
+    });
   }
 
   start(): void {
@@ -59,6 +70,7 @@ export class FailureDetector {
 
   /** An idle node checks rarely, so its last check may have been long before the end of its time without peers. */
   onFirstPeer(): void {
+    this.#firstPeerAtMs = this.#context.nowMs;
     if (this.#context.isIdle) this.#cutOffAtMs = this.#context.nowMs;
   }
 
@@ -75,12 +87,14 @@ export class FailureDetector {
     { isHistorical, isPushed, isRestored }: Heartbeat,
   ): void {
     const { nowMs, protocolPeriodMs } = this.#context;
+    if (stored.currentKinds.includes(kinds.descriptor)) noteReplica(origin);
     if (stored.bundle.sequence !== origin.sequence) return;
     origin.heartbeatCreatedAtMs = stored.createdAtMs;
     origin.awaitsRollCallAnswer = false;
     origin.excusedStallMs = 0;
     if (stored.bundle.has(kinds.farewell)) {
-      origin.deadlineMs = stored.createdAtMs + limits.retentionMs;
+      origin.deadlineMs =
+        origin.replica === null ? stored.createdAtMs + limits.retentionMs : nowMs + limits.leftReplicaMs;
       return this.#setState(origin, 'left', previousState);
     }
     if (isHistorical && (!origin.isPresent || origin.isArchived)) return this.#onHistorical(origin, stored, isRestored);
@@ -89,8 +103,11 @@ export class FailureDetector {
     if (isPushed) origin.heartbeatCreatedAtMs = Math.max(origin.heartbeatCreatedAtMs, nowMs - maxAgeMs);
     origin.deadlineMs = this.#suspectAt(origin, stored);
     // The first bundles of a new origin may be old, because it failed or because newer ones follow.
-    const isOld = nowMs > origin.deadlineMs + limits.failurePeriods * protocolPeriodMs;
-    this.#setState(origin, 'alive', previousState, isOld && !isPushed ? 'defer-first-report' : 'report');
+    const isUnheard = origin.reportedState === null && nowMs - stored.createdAtMs > maxAgeMs;
+    this.#setState(origin, 'alive', previousState, isUnheard ? 'defer-first-report' : 'report');
+    if (isUnheard) this.#unheard.add(origin);
+    if (isUnheard && nowMs <= origin.deadlineMs + limits.failurePeriods * protocolPeriodMs)
+      this.#context.emit({ type: 'member-unheard', origin: origin.id });
     // Peers may have reported it lost before this bundle arrived.
     this.#applyLossReports(origin);
   }
@@ -113,6 +130,34 @@ export class FailureDetector {
         Math.min(createdAtMs + aliveForMs(bundle, protocolPeriodMs), nowMs + limits.retentionMs),
       );
     origin.deadlineMs = Math.max(...deadlinesMs.filter(Number.isFinite));
+    if (!isRestored) this.#unheard.add(origin);
+  }
+
+  /** Returns true if the origin must answer a request for samples. Otherwise its bundles decide (PROTOCOL 8.22). */
+  #examineUnheard(origin: Origin, canAsk: boolean): boolean {
+    const { nowMs, peers, slowdownDelayMs } = this.#context;
+    const { answerMs, timeoutMs } = this.#rollCallTimes();
+    const isOverdue = origin.state !== 'alive' || this.#suspectAt(origin, origin.bundles[0]) <= nowMs;
+    const isSilent = isOverdue || (this.#answersRollCalls(origin) && peers.findConnected(origin.id) === undefined);
+    if (canAsk && isSilent) {
+      // An overdue member gets the time to answer too, since a peer may have stated a false age.
+      const suspectAtMs = nowMs + answerMs + limits.lossReportGraceMs + slowdownDelayMs;
+      origin.deadlineMs = suspectAtMs + (origin.state === 'alive' ? 0 : timeoutMs);
+      origin.awaitsRollCallAnswer = true;
+      this.#rollCallTimeoutMs = timeoutMs;
+      return true;
+    }
+    if (!isOverdue && !this.isReportedLost(origin)) this.#setState(origin, 'alive', 'alive');
+    return false;
+  }
+
+  /** Whether this node has fetched the members from all its peers, and each member has answered or has had the time. */
+  hasHeardAll(): boolean {
+    const { peers, catchUpPhase } = this.#context;
+    const connected = peers.connected();
+    const isFetched = catchUpPhase.isActive ? !catchUpPhase.wantsPresent : connected.every(({ catchUp }) => !catchUp);
+    const answerMs = this.#rollCallTimes().answerMs + limits.lossReportGraceMs;
+    return connected.length > 0 && isFetched && this.#unheard.haveAnswered(this.#firstPeerAtMs, answerMs);
   }
 
   /** The record of this reporter names the origin as a lost peer. */
@@ -157,17 +202,15 @@ export class FailureDetector {
    * This detects a dead node as quickly with one surviving peer, or none, as with two. Returns whether any node was called.
    */
   callRoll(lossAtMs: number): boolean {
-    const { nowMs, origins, capabilities, isSmallEnoughForRest, slowdownDelayMs } = this.#context;
+    const { nowMs, origins, isSmallEnoughForRest, slowdownDelayMs } = this.#context;
     if (!isSmallEnoughForRest) return false;
-    const { minLifetimeMs, answerMs, timeoutMs } = this.#rollCallTimes();
+    const { answerMs, timeoutMs } = this.#rollCallTimes();
     // A slowed node needs longer to read the answers of all members (PROTOCOL 8.19).
     const suspectAtMs = nowMs + answerMs + limits.lossReportGraceMs + slowdownDelayMs;
     let hasCalled = false;
     for (const origin of origins.all()) {
-      const isIdle = (origin.currentBundle(kinds.sample)?.bundle.lifetimeMs ?? 0) >= minLifetimeMs;
-      if (origin.isSelf || !origin.isPresent || origin.awaitsRollCallAnswer || !isIdle) continue;
-      if (origin.heartbeatCreatedAtMs > lossAtMs || !capabilities.originHas(origin, protocolCapabilities.idle))
-        continue;
+      if (origin.isSelf || !origin.isPresent || origin.awaitsRollCallAnswer) continue;
+      if (origin.heartbeatCreatedAtMs > lossAtMs || !this.#answersRollCalls(origin)) continue;
       origin.awaitsRollCallAnswer = hasCalled = true;
       origin.excusedStallMs = 0;
       const atMs = suspectAtMs + (origin.state === 'alive' ? 0 : timeoutMs);
@@ -175,6 +218,11 @@ export class FailureDetector {
     }
     if (hasCalled) this.#rollCallTimeoutMs = timeoutMs;
     return hasCalled;
+  }
+
+  #answersRollCalls(origin: Origin): boolean {
+    const isIdle = (origin.currentBundle(kinds.sample)?.bundle.lifetimeMs ?? 0) >= this.#rollCallTimes().minLifetimeMs;
+    return isIdle && this.#context.capabilities.originHas(origin, protocolCapabilities.idle);
   }
 
   /** The new credential may expire earlier. */
@@ -223,26 +271,29 @@ export class FailureDetector {
   checkDeadlines(): void {
     const { nowMs, origins, peers } = this.#context;
     if (peers.connected().length === 0) this.#cutOffAtMs = nowMs;
+    this.#unheard.review();
     // One pass over all origins serves the three steps below, since each pass fetches every origin from memory.
     const unusual = origins.all().filter(({ state, deadlineMs }) => state !== 'alive' || deadlineMs <= nowMs);
     const isKnown = (origin: Origin): boolean => origins.get(origin.id) === origin;
-    this.#forgetDismissed(unusual);
+    this.#forgetUnexpected(unusual);
     const readUntilMs = this.#readUntilMs;
     const due = unusual.filter((origin) => origin.deadlineMs <= readUntilMs && !origin.isSelf && isKnown(origin));
-    for (const origin of due) this.#onDeadline(origin);
+    for (const origin of due) if (!this.#unheard.isUnexamined(origin)) this.#onDeadline(origin);
     const suspects = due.filter(({ state, stateSinceMs }) => state === 'suspect' && stateSinceMs === nowMs);
     if (suspects.length > 0) this.#listener.onSuspected(suspects);
     this.#limitArchive(unusual.filter((origin) => origin.isArchived && isKnown(origin)));
     this.#schedule();
   }
 
-  /** A node without peers considers nobody failed, so there a suspicion is enough (PROTOCOL 8.10). */
-  #forgetDismissed(candidates: readonly Origin[]): void {
+  /** A node without peers considers nobody failed, so there a suspicion is enough (PROTOCOL 8.10, 8.23). */
+  #forgetUnexpected(candidates: readonly Origin[]): void {
     const isAlone = this.#context.peers.connected().length === 0;
     const isAbsent = ({ state, isSelf }: Origin): boolean =>
       !isSelf && (state === 'failed' || state === 'left' || (isAlone && state !== 'alive'));
-    const dismissed = candidates.filter((one) => isAbsent(one) && this.#listener.isDismissed(one));
-    for (const origin of dismissed) this.#listener.onExpired(origin);
+    const isUnexpected = (origin: Origin): boolean =>
+      this.#listener.isDismissed(origin) || isGoneReplica(origin, this.#context.nowMs, isAlone);
+    for (const origin of candidates.filter((one) => isAbsent(one) && isUnexpected(one)))
+      this.#listener.onExpired(origin);
   }
 
   /** Forgets the members that failed longest ago beyond `maxFailedOrigins`. */

@@ -97,7 +97,7 @@ export function compareLossReport(reporter: Origin, lost: Origin): number | null
   return report === undefined ? null : report.incarnation - lost.incarnation || report.sequence - lost.sequence;
 }
 
-function lostPeersOf(reporter: Origin): readonly BundleReference[] {
+export function lostPeersOf(reporter: Origin): readonly BundleReference[] {
   const payload = reporter.currentBundle(kinds.lostPeers)?.bundle.payload(kinds.lostPeers);
   return ((payload && decodeBundleReferences(payload)) ?? []).slice(0, limits.maxLostPeers);
 }

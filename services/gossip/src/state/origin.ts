@@ -69,6 +69,10 @@ export class Origin {
   /** The zone in the origin's descriptor, or null. */
   zone: string | null = null;
 
+  // Written by replicas.ts.
+  /** What kind of replica the origin's descriptor declares; null for a machine. */
+  replica: 'node' | 'program' | null = null;
+
   // Written by failure-detector.ts.
   /** Null at first, if only historical bundles have arrived. */
   state: MemberState | null = null;

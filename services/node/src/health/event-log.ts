@@ -123,6 +123,7 @@ const lines: { readonly [Type in EngineEvent['type']]: (event: Extract<EngineEve
     memberTexts[previous === null && state === 'alive' ? 'joined' : state],
     { origin, state, previous, incarnation },
   ],
+  'member-unheard': ({ origin }) => ['trace', 'Only old records of a node have arrived', { origin }],
   'member-untrusted': ({ origin }) => ['warn', 'The certificate of a node is no longer trusted', { origin }],
   'forgotten-member-listed': ({ nodeId }) => ['debug', 'A peer still lists a forgotten node', { origin: nodeId }],
   'member-forgotten': ({ origin }) => ['info', 'Node forgotten', { origin }],

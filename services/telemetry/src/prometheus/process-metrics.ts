@@ -239,6 +239,7 @@ function count(counters: Counters, event: EngineEvent): void {
       return counters.viewAgreeing.set(event.agreeing);
     case 'slowdown-changed':
       return counters.slowdown.set(event.factor);
+    case 'member-unheard':
     case 'member-untrusted':
     case 'forgotten-member-listed':
     case 'catch-up-changed':

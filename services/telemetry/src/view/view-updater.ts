@@ -78,6 +78,8 @@ export class ViewUpdater {
         return this.#onCredential(event, now);
       case 'member-changed':
         return this.#onMember(event, now);
+      case 'member-unheard':
+        return this.#onUnheard(event);
       case 'member-untrusted':
         return this.#onUntrusted(event);
       case 'member-forgotten':
@@ -277,6 +279,13 @@ export class ViewUpdater {
         `${node.name} has a new certificate, valid until ${notAfter}.`,
         now,
       );
+    this.#table.notifyChanged(origin);
+  }
+
+  /** Shows the node as suspect, like a node that was restored from disk, until the engine has heard it or has failed it. */
+  #onUnheard({ origin }: EventOf<'member-unheard'>): void {
+    const node = this.#table.nodes.get(origin);
+    if (node !== undefined) node.state = 'suspect';
     this.#table.notifyChanged(origin);
   }
 

@@ -10,6 +10,7 @@ import { detection } from './detection.js';
 import { eclipse, eclipseWithRouters } from './eclipse.js';
 import { halfCrashes } from './half-crashes.js';
 import { joining, joiningInZones } from './joining.js';
+import { lateJoiner } from './late-joiner.js';
 import { lives } from './lives.js';
 import { lossy } from './lossy.js';
 import { malicious } from './malicious.js';
@@ -44,6 +45,7 @@ export const plans: readonly Plan[] = [
   branches,
   branchesOfThree,
   newcomer,
+  lateJoiner,
   joining,
   joiningInZones,
   churnObserver,
