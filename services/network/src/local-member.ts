@@ -11,6 +11,7 @@ import {
   type EngineConfig,
   type EngineEvent,
   kinds,
+  type NodeId,
   type Now,
   protocolCapabilities,
   type Random,
@@ -39,7 +40,9 @@ import { zlibCompression } from './driver/zlib-compression.js';
 import { StartError } from './errors.js';
 import type { Identity } from './identity/identity.js';
 import type { NetworkLog } from './log.js';
+import { MemberList } from './members/member-list.js';
 import { memoryFile, NetworkMemory, type NetworkMemoryOptions } from './members/network-memory.js';
+import { Succession } from './members/succession.js';
 import type { SecuredParts } from './secured-parts.js';
 import type { NetworkSettings } from './settings.js';
 
@@ -63,7 +66,7 @@ export interface Application
   extends
     Pick<EngineConfig, 'understoodKinds' | 'kindRoles'>,
     Pick<DriverOptions, 'sample' | 'onEvent'>,
-    Pick<NetworkMemoryOptions, 'nodes' | 'replacedOrRemoved' | 'longHistoryKinds'> {
+    Pick<NetworkMemoryOptions, 'longHistoryKinds'> {
   /** How the member appears to the others, until the application publishes another descriptor. */
   readonly descriptor: Pick<Descriptor, 'name' | 'version' | 'labels'>;
   /**
@@ -71,6 +74,8 @@ export interface Application
    * asker need not wait. Every member relays questions, since it may be the only path between two nodes.
    */
   readonly answersQuestions?: boolean;
+  /** Returns the absent members that the application knows to be removed on purpose. This member dismisses them. */
+  readonly removedMembers?: () => readonly NodeId[];
   /** Returns addresses of members that the application knows beside the seeds. */
   readonly additionalAddresses?: () => readonly Address[];
 }
@@ -81,6 +86,8 @@ export class LocalMember {
   readonly engine: Engine;
   /** Inputs for the driver wait until `start` has run. */
   readonly driver: Driver;
+  readonly members = new MemberList((id) => this.engine.bundlesOf(id));
+  readonly succession: Succession;
   readonly memory: NetworkMemory;
   readonly revoked = new RevocationFilter();
   readonly #resources: MemberResources;
@@ -100,10 +107,17 @@ export class LocalMember {
     this.#resources = resources;
     this.#application = application;
     this.engine = createMemberEngine(resources, application);
+    this.succession = new Succession({
+      members: this.members,
+      self: identity.nodeId,
+      firstStartedAtMs: identity.keyCreatedAtMs,
+      clock,
+      sampleIntervalMs: () => this.engine.sampleIntervalMs(),
+    });
     this.memory = new NetworkMemory({
       file: storage(memoryFile),
-      nodes: application.nodes,
-      replacedOrRemoved: application.replacedOrRemoved,
+      nodes: () => this.#membersToRemember(),
+      replacedOrRemoved: () => [...new Set([...this.succession.replaced(), ...(application.removedMembers?.() ?? [])])],
       longHistoryKinds: application.longHistoryKinds,
       bundlesOf: (id) => this.engine.bundlesOf(id),
       feed: (input) => this.driver.feed(input),
@@ -203,7 +217,19 @@ export class LocalMember {
     return this.#discovery.hasSeeds();
   }
 
+  /** Returns the absent members first, and the others in random order, since the file may lack room for all. */
+  #membersToRemember(): ReturnType<MemberList['expected']> {
+    const { identity, random } = this.#resources;
+    return this.members
+      .expected()
+      .filter(({ id }) => id !== identity.nodeId)
+      .map((member) => ({ member, order: member.state === 'failed' || member.state === 'left' ? -1 : random() }))
+      .sort((a, b) => a.order - b.order)
+      .map(({ member }) => member);
+  }
+
   #onEvent(event: EngineEvent, now: Now): void {
+    this.members.onEvent(event, now);
     this.#application.onEvent(event, now);
     this.memory.onEvent(event);
     if (event.type === 'peer-up') this.#onPeerUp(event);

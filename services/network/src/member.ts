@@ -59,6 +59,8 @@ export interface StoredRecords extends Pick<Engine, 'shownBundlesOf' | 'nodesWit
   isRevoked(nodeOrKeyId: string): boolean;
   /** Returns the decision that has taken a member off the roster, unless the member has returned since. */
   departureOf(id: NodeId): 'forgotten' | 'left' | undefined;
+  /** Returns the absent members that this member replaces, the most recently active member first. */
+  predecessors(): NodeId[];
 }
 
 export interface MemberState extends Pick<
@@ -101,6 +103,7 @@ export function memberOf(local: LocalMember): Member {
       nodesWithout: (capability) => engine.nodesWithout(capability),
       // The engine knows the keys of nodes, but never counts this node as revoked.
       isRevoked: (id) => revoked.hasNode(id) || revoked.hasKey(id) || engine.isRevoked(id),
+      predecessors: () => local.succession.predecessors().map(({ id }) => id),
       departureOf: (id) => {
         const departure = memory.departureOf(id);
         return departure && (departure.isDismissed ? 'forgotten' : 'left');

@@ -120,6 +120,12 @@ export class Driver {
     if (!this.#stepping && this.#transport !== null) this.#processInputs();
   }
 
+  /** Takes the next sample by this time of the monotonic clock. */
+  sampleBy(atMs: number): void {
+    this.#requestSample(atMs);
+    if (!this.#stepping && this.#transport !== null) this.#setTimer();
+  }
+
   /** Makes the farewell say that this node will not return. */
   retireWithFarewell(): void {
     this.#retires = true;

@@ -27,9 +27,13 @@ export interface Member {
   readonly state: 'alive' | 'suspect' | 'failed' | 'left';
 }
 
+/** `removed` means that the member is no longer listed. Its state is then `left` or `failed`. */
+export type MemberChange = 'added' | 'changed' | 'removed';
+
 export interface Message {
   /** The member that has signed the value. */
   readonly origin: Member;
+  /** Empty if the value has ended: it was deleted, or its member has restarted without it, or is no longer listed. */
   readonly value: Uint8Array;
 }
 
@@ -37,16 +41,32 @@ export interface Network {
   /** The id of this member. */
   readonly id: string;
   /**
-   * Replaces this member's value of a topic. The promise resolves when the value is accepted, and not when it has arrived.
+   * Resolves when `members()` has every running member. A seed that meets nobody has joined after two seconds. Any other
+   * member waits until it reaches the network. The promise rejects if the network stops first.
+   */
+  readonly joined: Promise<void>;
+  /**
+   * Replaces this member's value of a topic; an empty value deletes the topic. The promise resolves when the value is
+   * accepted, and not when it has arrived.
    * A member sends at most once a second, and then only the newest value of each topic. The promise rejects if the topic or
    * the value exceeds a limit, or if the network has stopped.
    */
   readonly publish: (topic: string, value: Uint8Array) => Promise<void>;
   /**
    * Calls the listener with each member's present value of a topic, including this member's, and then with each newer
-   * value. Returns the function that ends the subscription.
+   * value, and with an empty value when a value ends. Returns the function that ends the subscription.
    */
   readonly subscribe: (topic: string, listener: (message: Message) => unknown) => () => void;
+  /**
+   * Calls the listener with each listed member, including this member, and then whenever a member joins, restarts, changes
+   * its state or labels, or is removed. Returns the function that ends the calls.
+   */
+  readonly onMember: (listener: (member: Member, change: MemberChange) => unknown) => () => void;
+  /**
+   * Replaces this member's labels until its next start. The promise resolves when the labels are accepted, and not when
+   * they have arrived. The promise rejects if the labels exceed a limit, or if the network has stopped.
+   */
+  readonly setLabels: (labels: Readonly<Record<string, string>>) => Promise<void>;
   /** Returns the members that this member knows, including itself. */
   readonly members: () => Member[];
   /** Sends the last values and a farewell, closes the port, and releases the folder. */

@@ -112,8 +112,8 @@ function toNetwork(
   const stopProcess = (): void => stopBecause(new Error('"starling leave" has retired this member.'));
   const endWatch = watchRetirementRequest({ ...resources, stopProcess }, program.retire);
   fatal.addEventListener('abort', () => stopBecause(fatal.reason as Error));
-  const { id, publish, subscribe, members } = program;
-  return { id, publish, subscribe, members, stop };
+  const { retire: _, ...network } = program;
+  return { ...network, stop };
 }
 
 /** The network reports errors from inside its own work, so the program's listener runs afterwards, and cannot break that work. */

@@ -70,9 +70,22 @@ it('the largest allowed record fits in a bundle, and a further topic is refused'
   const nameOf = (index: number) => String(index).padStart(topicLimits.nameBytes, '-');
   for (let index = 0; index < topicLimits.topics; index++) topics.set(nameOf(index), value);
   topics.set(nameOf(0), value);
-  expect(() => topics.set('more', new Uint8Array())).toThrow('at most 32 topics');
+  expect(() => topics.set('more', Uint8Array.of(1))).toThrow('at most 32 topics');
   await time.advance(10);
   const longestVersionBytes = 8;
   expect(payloads[0]!.length + topicLimits.topics * longestVersionBytes).toBeLessThan(submissionLimits.payloadBytes);
   expect(decodeTopics(payloads[0]!)).toHaveLength(topicLimits.topics);
+});
+
+it('an empty value frees the place of its topic, and stays in the record until that place is needed', async () => {
+  const { time, topics, payloads } = openTopics();
+  topics.set('lasting', Uint8Array.of(1));
+  for (let job = 0; job < 100; job++) {
+    topics.set(`job-${job}`, Uint8Array.of(1));
+    topics.set(`job-${job}`, new Uint8Array());
+  }
+  topics.set('never-published', new Uint8Array());
+  await time.advance(10);
+  const sizes = decodeTopics(payloads[0]!)!.map(({ topic, value }) => `${topic}:${value.length}`);
+  expect(sizes).toEqual(['lasting:1', ...Array.from({ length: 31 }, (_, index) => `job-${69 + index}:0`)]);
 });

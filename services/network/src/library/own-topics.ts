@@ -23,10 +23,14 @@ export class OwnTopics {
     this.#options = options;
   }
 
-  /** @throws TypeError or RangeError, and then changes nothing */
+  /** An empty value deletes the topic. @throws TypeError or RangeError, and then changes nothing */
   set(topic: string, value: Uint8Array): void {
     checkTopic(topic);
     this.#checkValue(topic, value);
+    if (!this.#values.has(topic)) {
+      if (value.length === 0) return;
+      this.#makeRoom();
+    }
     // The program may reuse its buffer.
     this.#values.set(topic, { topic, version: ++this.#version, value: Uint8Array.from(value) });
     const { clock, scheduler } = this.#options;
@@ -43,6 +47,14 @@ export class OwnTopics {
     this.#options.send(encodeTopics([...this.#values.values()]));
   }
 
+  /** An empty value stays in the record until its place is needed, since a program of 0.9.0 notices no other end. */
+  #makeRoom(): void {
+    if (this.#values.size < topicLimits.topics) return;
+    const empty = [...this.#values.values()].filter(({ value }) => value.length === 0);
+    const [oldest] = empty.sort((a, b) => a.version - b.version);
+    if (oldest !== undefined) this.#values.delete(oldest.topic);
+  }
+
   #checkValue(topic: string, value: Uint8Array): void {
     const { topics, valueBytes, totalValueBytes } = topicLimits;
     if (!(value instanceof Uint8Array))
@@ -51,9 +63,11 @@ export class OwnTopics {
       );
     if (value.length > valueBytes)
       throw new RangeError(`The value of "${topic}" has ${value.length} bytes, but the limit is ${valueBytes}.`);
-    const others = [...this.#values.values()].filter((other) => other.topic !== topic);
-    if (others.length >= topics)
-      throw new RangeError(`"${topic}" cannot be added, because a member publishes at most ${topics} topics.`);
+    const others = [...this.#values.values()].filter((other) => other.topic !== topic && other.value.length > 0);
+    if (value.length > 0 && others.length >= topics)
+      throw new RangeError(
+        `"${topic}" cannot be added, because a member publishes at most ${topics} topics. An empty value frees a place.`,
+      );
     const totalBytes = others.reduce((sum, other) => sum + other.value.length, value.length);
     if (totalBytes > totalValueBytes)
       throw new RangeError(

@@ -1,12 +1,13 @@
 /** Runs the topics and the list of members for a program. The caller passes the key, the files, the clock and the sockets. */
 import { setImmediate } from 'node:timers/promises';
-import { modeLabel, replicaLabel, topicsKind } from '@starling/gossip';
+import { topicsKind } from '@starling/gossip';
 import { TaskGroup } from '@starling/runtime';
 import { LocalMember, type MemberResources } from '../local-member.js';
-import { MemberList } from '../members/member-list.js';
 import type { Network } from './api.js';
+import { Joining } from './joining.js';
 import { watchNetworkFaults } from './network-faults.js';
 import { followOperatorLists, operatorListKinds } from './operator-lists.js';
+import { OwnDescriptor } from './own-descriptor.js';
 import { OwnTopics } from './own-topics.js';
 import { Subscriptions } from './subscriptions.js';
 
@@ -28,24 +29,29 @@ export interface RunningProgram extends Network {
 export async function startProgram(resources: MemberResources, options: ProgramOptions): Promise<RunningProgram> {
   const { settings, identity, clock } = resources;
   const { version, operatorKeys, isReplica, onError } = options;
-  const ownLabels = { [modeLabel]: 'library', ...(isReplica && { [replicaLabel]: 'true' }) };
   const scheduler = new TaskGroup(resources.scheduler, (error) => onError(error as Error));
-  const members = new MemberList((id) => member.engine.bundlesOf(id));
-  const subscriptions = new Subscriptions({ members, scheduler, onError });
   const reportFaults = watchNetworkFaults(clock.now(), onError);
+  const descriptor = new OwnDescriptor({
+    name: settings.name,
+    version,
+    labels: settings.labels,
+    isReplica,
+    clock,
+    requestSample: (atMs) => member.driver.sampleBy(atMs),
+  });
   const member: LocalMember = new LocalMember(resources, {
-    descriptor: { name: settings.name, version, labels: { ...settings.labels, ...ownLabels } },
+    descriptor: descriptor.current,
     understoodKinds: [topicsKind, ...operatorListKinds],
     // A sample without values is the heartbeat of this member.
-    sample: () => [{ type: 'sampled', values: [] }],
-    nodes: () => members.states().filter(({ id }) => id !== identity.nodeId && !members.isRetired(id)),
-    replacedOrRemoved: () => [],
+    sample: () => [...descriptor.takeChange(), { type: 'sampled', values: [] }],
     onEvent: (event, now) => {
-      members.onEvent(event);
-      if (event.type === 'member-forgotten') subscriptions.forget(event.origin);
       reportFaults(event, now);
+      joining.review();
     },
   });
+  const { members } = member;
+  const subscriptions = new Subscriptions({ members, scheduler, onError });
+  const joining = new Joining(member, scheduler);
   if (isReplica) member.driver.retireWithFarewell();
   const ownTopics = new OwnTopics({
     clock,
@@ -58,10 +64,12 @@ export async function startProgram(resources: MemberResources, options: ProgramO
     scheduler.cancelAll();
     throw error;
   });
+  joining.start();
 
   let stopping: Promise<void> | null = null;
   const stop = async (): Promise<void> => {
     subscriptions.clear();
+    joining.stop();
     ownTopics.flush();
     try {
       await member.stop();
@@ -75,6 +83,7 @@ export async function startProgram(resources: MemberResources, options: ProgramO
   };
   return {
     id: identity.nodeId,
+    joined: joining.joined,
     publish: async (topic, value) => {
       requireRunning();
       ownTopics.set(topic, value);
@@ -84,6 +93,15 @@ export async function startProgram(resources: MemberResources, options: ProgramO
     subscribe: (topic, listener) => {
       requireRunning();
       return subscriptions.add(topic, listener);
+    },
+    onMember: (listener) => {
+      requireRunning();
+      return subscriptions.addMemberListener(listener);
+    },
+    setLabels: async (labels) => {
+      requireRunning();
+      descriptor.setLabels(labels);
+      await setImmediate();
     },
     members: () => members.states().flatMap(({ id }) => members.get(id) ?? []),
     retire: () => member.driver.retireWithFarewell(),

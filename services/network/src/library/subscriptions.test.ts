@@ -1,7 +1,7 @@
-import { encodeTopics, kinds, topicsKind } from '@starling/gossip';
+import { encodeTopics, type StoredBundle } from '@starling/gossip';
 import { expect, it } from 'vitest';
 import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.js';
-import type { CurrentRecord } from '../members/member-list.js';
+import type { CurrentRecord, ListedMember } from '../members/member-list.js';
 import type { Message } from './api.js';
 import { Subscriptions } from './subscriptions.js';
 
@@ -9,36 +9,49 @@ function openSubscriptions() {
   const time = new VirtualTime();
   const records = new Map<string, CurrentRecord>();
   const undescribed = new Set<string>();
-  const listeners = new Map<number, (id: string) => void>();
+  const details = new Map<string, Partial<ListedMember>>();
+  let onChange: (id: string) => void;
   const errors: string[] = [];
   const subscriptions = new Subscriptions({
     members: {
-      get: (id) => (undescribed.has(id) ? null : { id, name: id, labels: {}, state: 'alive' }),
-      onRecord: (kind, listener) => void listeners.set(kind, listener),
+      get: (id) => (undescribed.has(id) ? null : { id, name: id, labels: {}, state: 'alive', ...details.get(id) }),
+      newestOf: (id) => ({ bundle: { incarnation: records.get(id)?.incarnation } }) as StoredBundle,
+      onChange: (listener) => void (onChange = listener),
+      onRecord: () => undefined,
       recordOf: (id) => records.get(id) ?? null,
-      states: () => [...records.keys()].map((id) => ({ id, state: 'alive' })),
+      states: () => [...records.keys()].map((id) => ({ id, state: 'alive', sinceMs: 0 })),
     },
     scheduler: time.scheduler,
     onError: ({ message }) => errors.push(message),
   });
   const settle = () => time.advance(10);
-  /** Each value is also its version. */
+  /** `null` takes the member off the list. */
+  const change = (id: string, to: Partial<ListedMember> | null) => {
+    if (to === null) undescribed.add(id);
+    else undescribed.delete(id);
+    details.set(id, to ?? {});
+    onChange(id);
+    return settle();
+  };
+  /** Each value is also its version, and 0 stands for an empty value. */
   const receive = (id: string, values: Record<string, number>, incarnation = 1) => {
     const topics = Object.entries(values).map(([topic, version]) => ({
       topic,
       version,
-      value: Uint8Array.of(version),
+      value: version === 0 ? new Uint8Array() : Uint8Array.of(version),
     }));
     records.set(id, { incarnation, payload: encodeTopics(topics) });
-    listeners.get(topicsKind)!(id);
+    onChange(id);
     return settle();
   };
   const follow = (topic: string) => {
     const seen: string[] = [];
-    const end = subscriptions.add(topic, ({ origin, value }) => seen.push(`${origin.name}:${value[0]}`));
+    const end = subscriptions.add(topic, ({ origin, value }) =>
+      seen.push(`${origin.name}:${value[0] ?? `ended, ${origin.state}`}`),
+    );
     return { seen, end };
   };
-  return { subscriptions, records, undescribed, listeners, errors, settle, receive, follow };
+  return { subscriptions, records, change, errors, settle, receive, follow };
 }
 
 it('a new subscriber gets the present values, and then only the newer values of its topic', async () => {
@@ -63,14 +76,12 @@ it('the first value after a restart of its member is delivered, although its ver
 });
 
 it('a value waits for the name of its member', async () => {
-  const { receive, follow, undescribed, listeners, settle } = openSubscriptions();
+  const { receive, follow, change } = openSubscriptions();
   const { seen } = follow('heat');
-  undescribed.add('a');
+  await change('a', null);
   await receive('a', { heat: 1 });
   expect(seen).toEqual([]);
-  undescribed.clear();
-  listeners.get(kinds.descriptor)!('a');
-  await settle();
+  await change('a', {});
   expect(seen).toEqual(['a:1']);
 });
 
@@ -94,4 +105,50 @@ it('an unreadable record delivers nothing, and does not hide the records of othe
   const { seen } = follow('heat');
   await settle();
   expect(seen).toEqual(['b:1']);
+});
+
+it('a value that is deleted, missing after a restart, or of a removed member ends once, as an empty value', async () => {
+  const { receive, follow, change, settle } = openSubscriptions();
+  const { seen } = follow('heat');
+  for (const id of ['deleting', 'restarting', 'revoked', 'failing']) await receive(id, { heat: 1 });
+  seen.length = 0;
+  await receive('deleting', { heat: 0 });
+  await receive('deleting', {});
+  await receive('restarting', {}, 2);
+  await change('revoked', null);
+  await change('failing', { state: 'failed' });
+  const late = follow('heat');
+  await settle();
+  await change('failing', null);
+  expect(seen).toEqual([
+    'deleting:ended, alive',
+    'restarting:ended, alive',
+    'revoked:ended, left',
+    'failing:ended, failed',
+  ]);
+  expect(late.seen).toEqual(['failing:1', 'failing:ended, failed']);
+});
+
+it('a listener of members gets the present members, and then each difference once', async () => {
+  const { subscriptions, receive, change } = openSubscriptions();
+  await receive('a', {});
+  const seen: string[] = [];
+  subscriptions.addMemberListener(({ name, state, labels }, what) =>
+    seen.push([name, what, state, ...Object.values(labels)].join(' ')),
+  );
+  await receive('b', {});
+  await receive('b', { heat: 1 });
+  await receive('b', {}, 2);
+  await change('a', { labels: { role: 'primary' } });
+  await change('a', { state: 'suspect' });
+  await change('a', null);
+  await change('a', null);
+  expect(seen).toEqual([
+    'a added alive',
+    'b added alive',
+    'b changed alive',
+    'a changed alive primary',
+    'a changed suspect',
+    'a removed failed',
+  ]);
 });

@@ -1,4 +1,4 @@
-/** The members that the engine knows, with their states and their current records. */
+/** The one list of members, for nodes and programs: who is known, in which state, and with which current records. */
 import {
   decodeDescriptor,
   type Descriptor,
@@ -7,12 +7,18 @@ import {
   kinds,
   type MemberState,
   type NodeId,
+  type Now,
   type StoredBundle,
 } from '@starling/gossip';
 
 export interface ListedMember extends Pick<Descriptor, 'name' | 'labels'> {
   readonly id: NodeId;
   readonly state: MemberState;
+}
+
+export interface KnownState extends Pick<ListedMember, 'id' | 'state'> {
+  /** When the member entered this state, on the monotonic clock. */
+  readonly sinceMs: number;
 }
 
 export interface CurrentRecord {
@@ -24,10 +30,12 @@ export interface CurrentRecord {
 
 export class MemberList {
   readonly #bundlesOf: (id: NodeId) => readonly StoredBundle[];
-  readonly #states = new Map<NodeId, MemberState>();
+  /** The state is null until the engine has heard the member or has failed it (PROTOCOL 8.14, 8.22). */
+  readonly #states = new Map<NodeId, KnownState | null>();
   /** The descriptor of a node lists up to 256 metrics, so its name and labels are decoded only once. */
   readonly #descriptions = new Map<NodeId, Pick<Descriptor, 'name' | 'labels'>>();
-  readonly #listeners: { readonly kind: number; readonly listener: (id: NodeId) => void }[] = [];
+  readonly #recordListeners: { readonly kind: number; readonly listener: (id: NodeId) => void }[] = [];
+  readonly #changeListeners: ((id: NodeId) => void)[] = [];
 
   /** `bundlesOf` returns the current bundles of a member, newest first. */
   constructor(bundlesOf: (id: NodeId) => readonly StoredBundle[]) {
@@ -35,29 +43,42 @@ export class MemberList {
   }
 
   /** Call this method for every event of the engine. */
-  onEvent(event: EngineEvent): void {
-    if (event.type === 'member-changed') this.#states.set(event.origin, event.state);
-    if (event.type === 'member-forgotten') {
+  onEvent(event: EngineEvent, now: Now): void {
+    if (event.type === 'bundle-merged') return this.#onMerged(event);
+    if (event.type === 'member-changed') {
+      this.#states.set(event.origin, { id: event.origin, state: event.state, sinceMs: now.monotonicMs });
+      this.#notify(event.origin);
+    } else if (event.type === 'member-forgotten') {
       this.#states.delete(event.origin);
       this.#descriptions.delete(event.origin);
+      this.#notify(event.origin);
     }
-    if (event.type !== 'bundle-merged') return;
-    if (event.kinds.includes(kinds.descriptor)) this.#descriptions.delete(event.origin);
-    for (const { kind, listener } of this.#listeners) if (event.kinds.includes(kind)) listener(event.origin);
   }
 
   /** Calls the listener whenever any member publishes a new record of this kind. */
   onRecord(kind: number, listener: (id: NodeId) => void): void {
-    this.#listeners.push({ kind, listener });
+    this.#recordListeners.push({ kind, listener });
   }
 
-  states(): Pick<ListedMember, 'id' | 'state'>[] {
-    return Array.from(this.#states, ([id, state]) => ({ id, state }));
+  /** Calls the listener when a member has a new state or descriptor, as after each restart, and when it is forgotten. */
+  onChange(listener: (id: NodeId) => void): void {
+    this.#changeListeners.push(listener);
   }
 
-  /** Returns null if the member is unknown, or if its descriptor has not arrived yet. */
+  /** Returns the members that have a state. */
+  states(): KnownState[] {
+    return [...this.#states.values()].filter((known) => known !== null);
+  }
+
+  /** Returns every member of which a record is stored and that has not retired. A member without a state is suspect. */
+  expected(): Pick<ListedMember, 'id' | 'state'>[] {
+    const all = Array.from(this.#states, ([id, known]) => ({ id, state: known?.state ?? 'suspect' }));
+    return all.filter(({ id }) => !this.isRetired(id));
+  }
+
+  /** Returns null if the member is unknown, has no state yet, or its descriptor has not arrived yet. */
   get(id: NodeId): ListedMember | null {
-    const state = this.#states.get(id);
+    const state = this.#states.get(id)?.state;
     const description = state === undefined ? null : this.#describe(id);
     if (state === undefined || description === null) return null;
     return { id, name: description.name, labels: { ...description.labels }, state };
@@ -65,14 +86,31 @@ export class MemberList {
 
   /** Returns true if the member has left the network for good. */
   isRetired(id: NodeId): boolean {
-    const [newest] = this.#bundlesOf(id);
+    const newest = this.newestOf(id);
     return newest !== undefined && isRetirement(newest.bundle);
+  }
+
+  newestOf(id: NodeId): StoredBundle | undefined {
+    return this.#bundlesOf(id)[0];
   }
 
   recordOf(id: NodeId, kind: number): CurrentRecord | null {
     const bundle = this.#bundlesOf(id).find(({ currentKinds }) => currentKinds.includes(kind))?.bundle;
     const payload = bundle?.payload(kind) ?? null;
     return bundle === undefined || payload === null ? null : { incarnation: bundle.incarnation, payload };
+  }
+
+  #onMerged({ origin, kinds: merged }: Extract<EngineEvent, { type: 'bundle-merged' }>): void {
+    if (!this.#states.has(origin)) this.#states.set(origin, null);
+    if (merged.includes(kinds.descriptor)) {
+      this.#descriptions.delete(origin);
+      this.#notify(origin);
+    }
+    for (const { kind, listener } of this.#recordListeners) if (merged.includes(kind)) listener(origin);
+  }
+
+  #notify(id: NodeId): void {
+    for (const listener of this.#changeListeners) listener(id);
   }
 
   #describe(id: NodeId): Pick<Descriptor, 'name' | 'labels'> | null {

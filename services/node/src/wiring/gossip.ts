@@ -30,14 +30,14 @@ export interface Gossip {
 }
 
 export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
-  const { settings, identity, version, clock, random, log } = base;
+  const { settings, identity, version, clock, log } = base;
   const { kinds, certificates, labels } = options;
   const view: NetworkState = new NetworkState({
     self: identity.nodeId,
     name: settings.name,
     isTelemetryOnly: settings.isTelemetryOnly,
     kinds,
-    firstStartedAtMs: identity.keyCreatedAtMs,
+    predecessors: () => member.records.predecessors(),
     clock,
     sampleIntervalMs: () => member.state.sampleIntervalMs(),
     bundlesOf: (id) => member.records.shownBundlesOf(id),
@@ -82,8 +82,7 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
       kindRoles: new Map(kinds.flatMap(({ number, role }) => (role === undefined ? [] : [[number, role]]))),
       longHistoryKinds: Object.values(longKinds).map(({ number }) => number),
       answersQuestions: !settings.isTelemetryOnly,
-      nodes: () => view.remembered(random),
-      replacedOrRemoved: () => view.replacedOrRemoved(),
+      removedMembers: () => view.removedWithPods(),
       additionalAddresses: () => kubernetes?.addresses() ?? [],
       sample: options.sample,
       onEvent: (event, now) => {

@@ -85,21 +85,19 @@ it.each([-1, 0, 1])('shows the past of a node at the right time if its clock is 
   ]);
 });
 
-it('finds the past of the node that it replaces, once that one is silent', () => {
+it('finds the past of the first predecessor that has a history', () => {
   const recap = {
     ...{ endMs: 5_000, lag: 1 },
     series: [{ metric: 'system.cpu.utilization', hour: [0.25], day: [], dayMaxima: [] }],
   };
-  const here = { ...descriptor, name: 'here' };
-  apply(merged({ sequence: 1, descriptor: here, recap, timeMs: 8_000, ageMs: 2_000 }));
+  const predecessors: NodeId[] = [];
+  const { view, core, apply, now } = createView({ predecessors: () => predecessors });
+  const bundle = { via: other, sequence: 1, descriptor, timeMs: 8_000, ageMs: 2_000 };
+  apply(core.merge({ ...bundle, origin: other, recap }, now.monotonicMs));
+  apply(core.merge({ ...bundle, origin: third }, now.monotonicMs));
   expect(view.predecessor()).toBeNull();
-  const failure = { type: 'member-changed', previous: 'suspect', incarnation: 1 } as const;
-  apply({ ...failure, origin: other, state: 'failed' });
+  predecessors.push(third, other);
   expect(view.predecessor()).toMatchObject({ nodeId: other, recap: { endMs: now.wallMs - 5_000 } });
-  // This node inherits no history from a node with another name, or from a node that ran after this node's start.
-  apply(merged({ origin: third, sequence: 1, descriptor: here, recap, ageMs: 0 }));
-  apply({ ...failure, origin: third, state: 'failed' });
-  expect(view.predecessor()?.nodeId).toBe(other);
 });
 
 describe('a node', () => {
@@ -459,19 +457,6 @@ describe('a failed node', () => {
     expect(view.timeline().at(-1)?.text).toBe('plover has been missing since 2026-05-31 23:58 UTC.');
   });
 
-  it('need not be missed if this node began after its last record, and has its name', () => {
-    apply(merged({ origin: self, sequence: 1, descriptor }));
-    apply(merged({ sequence: 1, descriptor, ageMs: 90_000 }), merged({ origin: third, sequence: 1, descriptor }));
-    apply({ ...failed(other), state: 'alive', previous: null });
-    expect(view.replacedOrRemoved()).toEqual([]);
-    now.monotonicMs += 60_000;
-    apply(merged({ origin: third, sequence: 2, descriptor }), failed(other), failed(third));
-    // The replaced node is kept for a few seconds, so that this node can take over its history.
-    expect(view.replacedOrRemoved()).toEqual([]);
-    now.monotonicMs += 4_500;
-    expect(view.replacedOrRemoved()).toEqual([other]);
-  });
-
   it('need not be missed if its pod was removed on purpose', () => {
     absences = { one: { reason: 'scaled-down', sinceMs: 0 }, two: { reason: 'evicted', sinceMs: 0 } };
     for (const [origin, uid] of [
@@ -482,14 +467,6 @@ describe('a failed node', () => {
         merged({ origin, sequence: 1, descriptor: { ...descriptor, labels: { 'k8s.pod.uid': uid } } }),
         failed(origin),
       );
-    expect(view.replacedOrRemoved()).toEqual([other]);
-  });
-
-  it('comes first among the remembered nodes, as does one that shut down', () => {
-    for (const origin of [self, other, third]) apply(merged({ origin, sequence: 1, descriptor }));
-    apply(failed(third));
-    expect(view.remembered(() => 0)).toMatchObject([{ id: third, state: 'failed' }, { id: other }]);
-    apply({ ...failed(other), state: 'left' });
-    expect(view.remembered(() => 0).map(({ id }) => id)).toEqual([other, third]);
+    expect(view.removedWithPods()).toEqual([other]);
   });
 });

@@ -13,9 +13,10 @@ import type {
   TimelineEvent,
 } from '@starling/contract';
 import { findNodes, ProblemError } from '@starling/contract';
+import type { Recap } from '../history/format/recap.js';
 import type { Condition } from '../records/conditions.js';
 import type { RecordKind } from '../records/record-kind.js';
-import type { EngineEvent, NodeId, Now, Random } from '@starling/gossip';
+import type { EngineEvent, NodeId, Now } from '@starling/gossip';
 import { type BundleReference, decodeBundleReferences, kinds } from '@starling/gossip/format';
 import type {
   ChangeListener,
@@ -31,7 +32,8 @@ import type { NodeRecord } from './node-record.js';
 import { NodeTable } from './node-table.js';
 import type { LongRecapReader } from './past/long-past.js';
 import { NetworkPast } from './past/network-past.js';
-import { ReplacedNodes } from './replaced-nodes.js';
+import { NodeHistory } from './past/node-history.js';
+import { nodesOfRemovedPods } from './removed-pods.js';
 import type { NetworkStateOptions } from './view-options.js';
 import { ViewUpdater } from './view-updater.js';
 
@@ -41,13 +43,11 @@ export type { NetworkStateOptions };
 export class NetworkState implements NetworkReader {
   readonly #table: NodeTable;
   readonly #past: NetworkPast;
-  readonly #replaced: ReplacedNodes;
   readonly #updater: ViewUpdater;
 
   constructor(options: NetworkStateOptions) {
     this.#table = new NodeTable(options);
     this.#past = new NetworkPast(this.#table);
-    this.#replaced = new ReplacedNodes(this.#table);
     this.#updater = new ViewUpdater(this.#table, this.#past.recent);
   }
 
@@ -64,31 +64,19 @@ export class NetworkState implements NetworkReader {
     return this.#updater.onAbsence(podUid);
   }
 
-  /**
-   * Returns the other nodes to remember across a restart: failed and stopped nodes first, then the rest in random
-   * order. Retired nodes are left out.
-   */
-  remembered(random: Random): Pick<NodeStatus, 'id' | 'state'>[] {
-    const others = [...this.#table.nodes.values()].filter(
-      ({ id, isRetired }) => id !== this.#table.options.self && !isRetired,
-    );
-    return others
-      .map(({ id, state }) => ({ id, state, order: state === 'failed' || state === 'left' ? -1 : random() }))
-      .sort((a, b) => a.order - b.order)
-      .map(({ id, state }) => ({ id, state }));
+  /** Returns the absent nodes that will not return, because Kubernetes has removed their pods on purpose. */
+  removedWithPods(): NodeId[] {
+    return nodesOfRemovedPods(this.#table);
   }
 
-  /**
-   * Returns the absent nodes that will not return, because this node replaces them or Kubernetes removed them on
-   * purpose.
-   */
-  replacedOrRemoved(): NodeId[] {
-    return this.#replaced.obsolete((node) => this.#table.absenceOf(node));
-  }
-
-  /** Returns the history of the node that this node replaces, or null. */
-  predecessor(): ReturnType<ReplacedNodes['past']> {
-    return this.#replaced.past();
+  /** Returns the history of the most recently active node that this node replaces and that has a history, or null. */
+  predecessor(): { readonly nodeId: NodeId; readonly recap: Recap } | null {
+    for (const nodeId of this.#table.options.predecessors?.() ?? []) {
+      const node = this.#table.nodes.get(nodeId);
+      const recap = node && new NodeHistory(node, this.#table.metrics).recap(this.now());
+      if (recap) return { nodeId, recap };
+    }
+    return null;
   }
 
   provideOwnLongHistory(read: LongRecapReader): void {

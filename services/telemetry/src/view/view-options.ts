@@ -11,8 +11,8 @@ export interface NetworkStateOptions {
   readonly isTelemetryOnly?: boolean;
   /** The kinds of records that features publish. The view ignores the records of other kinds. */
   readonly kinds: readonly KnownKind[];
-  /** Unix time at which this node first started; by default the start of this process. */
-  readonly firstStartedAtMs?: number | null;
+  /** Returns the absent nodes that this node replaces, the most recently active node first. */
+  readonly predecessors?: () => readonly NodeId[];
   readonly clock: { now(): Now };
   /** Returns the current time between two published measurements. The interval grows with the size of the network. */
   readonly sampleIntervalMs: () => number;
