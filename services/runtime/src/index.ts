@@ -16,3 +16,5 @@ export * from './text-file.js';
 export { chunksInSlices, flatMapInSlices, forEachInSlices } from './time-slices.js';
 export * from './units.js';
 export { V8Tuning } from './v8-tuning.js';
+export { wasNeverSent } from './never-sent.js';
+export { firstErrors } from './first-errors.js';

@@ -2,6 +2,7 @@
  * Reads the settings of a program, declared as a table, from environment variables and command-line flags. Flags take
  * precedence. A value is taken as it is, or rejected. All errors are reported together.
  */
+import { firstErrors } from './first-errors.js';
 import { parseArgs } from 'node:util';
 import type { Result } from '@starling/gossip/format';
 
@@ -102,7 +103,9 @@ export function settingsHelp(table: Table, args: readonly string[]): string | nu
 
 /** The error message for invalid settings. */
 export function settingsMessage(errors: readonly string[]): string {
-  return `Invalid settings:\n${errors.map((error) => `  - ${error}`).join('\n')}\nAll settings: docs/reference/settings.md`;
+  return `Invalid settings:\n${firstErrors(errors)
+    .map((error) => `  - ${error}`)
+    .join('\n')}\nAll settings: docs/reference/settings.md`;
 }
 
 /** Variables that match `ignored` have the prefix `STARLING_`, but belong to another program. */

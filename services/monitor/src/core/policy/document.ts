@@ -32,7 +32,17 @@ export async function parseDocument(text: string): Promise<Parsed<DocumentNode |
   return yaml.ok || /^\s*\{\s*[\w#]/.test(text) ? yaml : json;
 }
 
-async function parseYaml(original: string): Promise<Parsed<DocumentNode | undefined>> {
+async function parseYaml(text: string): Promise<Parsed<DocumentNode | undefined>> {
+  try {
+    return await parseYamlOrThrow(text);
+  } catch (error) {
+    if (error instanceof RangeError) return { ok: false, reason: 'invalid YAML: it is nested too deeply' };
+    throw error;
+  }
+}
+
+/** @throws RangeError if the stack overflows, since the library reads nested blocks by recursion */
+async function parseYamlOrThrow(original: string): Promise<Parsed<DocumentNode | undefined>> {
   // Load the YAML library only when a policy needs it.
   const yaml = await import('yaml');
   // Replace no-break spaces, with which YAML copied from a web page is often indented.

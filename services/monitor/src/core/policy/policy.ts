@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { NodeStatus } from '@starling/contract';
 import type { Result } from '@starling/gossip/format';
-import { formatSize, suggestName } from '@starling/runtime';
+import { firstErrors, formatSize, suggestName } from '@starling/runtime';
 import { defaultRuleSet, lineFinderOf, type RuleSet, RuleSetEditor } from '../rules/rules-file.js';
 import { type DocumentNode, findTexts, InvalidValue, parseDocument } from './document.js';
 import { doubtsAboutNeeds } from './needs.js';
@@ -74,7 +74,8 @@ export async function readPolicy(text: string): Promise<Result<Policy>> {
     return { ok: false, reason: `line 1: it must be an object with the sections ${sectionNames.join(', ')}` };
   const report = new PolicyReport(lineFinderOf(text));
   const sections = readSections(document.value, report);
-  const { errors, doubts, hints } = report;
+  const { doubts, hints } = report;
+  const errors = firstErrors(report.errors);
   doubts.push(...doubtsAboutNeeds(sections.checks, sections.jobs));
   for (const { offset } of findTexts(document.value, ({ mayBeCut }) => mayBeCut === true))
     doubts.push(`line ${report.lineAt(offset)}: # begins a comment. If it belongs to the text, put the text in quotes`);

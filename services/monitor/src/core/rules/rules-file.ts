@@ -1,7 +1,7 @@
 /** Parses a rules file, and applies its changes to the default rules. */
 import { dayMs } from '@starling/contract';
 import type { Result } from '@starling/gossip';
-import { readDuration, suggestName } from '@starling/runtime';
+import { firstErrors, readDuration, suggestName } from '@starling/runtime';
 import { getNodeValue, type Node as JsonNode, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
 import { findingKinds } from '../findings/finding-kinds.js';
 import { checkRule, type CheckedRule } from './rule-doubts.js';
@@ -16,6 +16,9 @@ export interface RuleSet {
 
 /** A parsed value. `source` keeps a scalar as typed, so that the label `1.10` does not become 1.1. */
 export type SourceNode = JsonNode & { readonly source?: string };
+
+/** An object takes two levels of a tree: one for itself, and one for its properties. */
+const maxTreeDepth = 128;
 
 const thresholdFields = ['above', 'below', 'critical'] as const;
 type ThresholdField = (typeof thresholdFields)[number];
@@ -87,7 +90,7 @@ export function parseJsonTree(text: string): Parsed<SourceNode | undefined> {
   }
 }
 
-/** @throws RangeError if the stack overflows */
+/** @throws RangeError if the text is nested too deeply */
 function parseTreeOrThrow(text: string): Parsed<SourceNode | undefined> {
   const syntaxErrors: ParseError[] = [];
   const root = parseTree(withPlainSpaces(text), syntaxErrors, { allowTrailingComma: true });
@@ -96,14 +99,17 @@ function parseTreeOrThrow(text: string): Parsed<SourceNode | undefined> {
   return failureAtLine(lineFinderOf(text)(syntaxError.offset), describeSyntaxError(syntaxError, text));
 }
 
-/** Adds to each number the text that the user typed. */
-function withSources(node: JsonNode, text: string): SourceNode {
+/** Adds to each number the text that the user typed. @throws RangeError for a tree that could overflow a reader's stack */
+function withSources(node: JsonNode, text: string, depth = 0): SourceNode {
+  if (depth > maxTreeDepth) throw new RangeError('The tree is too deep.');
   if (node.type === 'number') return { ...node, source: text.slice(node.offset, node.offset + node.length) };
-  return node.children ? { ...node, children: node.children.map((child) => withSources(child, text)) } : node;
+  return node.children
+    ? { ...node, children: node.children.map((child) => withSources(child, text, depth + 1)) }
+    : node;
 }
 
 /**
- * Applies a JSON rules file to the rules of `base`, and reports all errors at once. Each key is a rule name. The value
+ * Applies a JSON rules file to the rules of `base`, and reports the first errors at once. Each key is a rule name. The value
  * `false` switches the rule off, and an object overrides fields of the rule or defines a new rule.
  */
 export function readRules(text: string, base: RuleSet = defaultRuleSet): Result<RuleSet> {
@@ -116,7 +122,9 @@ export function readRules(text: string, base: RuleSet = defaultRuleSet): Result<
   const errors = [...propertiesOf(root)].flatMap(
     ([name, { node, earlier }]) => editor.change(name, node, describeRepeat('it', node, earlier, lineAt)) ?? [],
   );
-  return errors.length > 0 ? { ok: false, reason: errors.join('; ') } : { ok: true, value: editor.ruleSet() };
+  return errors.length > 0
+    ? { ok: false, reason: firstErrors(errors).join('; ') }
+    : { ok: true, value: editor.ruleSet() };
 }
 
 /** Applies the entries of a rules file or of the policy to a copy of a rule set. */

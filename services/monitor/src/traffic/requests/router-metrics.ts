@@ -67,7 +67,13 @@ async function yamlOf(text: string): Promise<Map<string, string>> {
     options.set(path.slice(1), isScalar(node) ? String(node.value).toLowerCase() : '');
     for (const { key, value } of isMap(node) ? node.items : []) add(value, `${path}.${String(key).toLowerCase()}`);
   };
-  add(parseDocument(text).contents, '');
+  try {
+    add(parseDocument(text).contents, '');
+  } catch (error) {
+    // A file that is nested deeply enough to overflow the stack is no configuration of Traefik.
+    if (!(error instanceof RangeError)) throw error;
+    options.clear();
+  }
   return options;
 }
 
