@@ -49,6 +49,11 @@ export interface EntryKind {
    * if every node may add entries, so that one node cannot fill the list.
    */
   readonly isSharedFairly?: true;
+  /**
+   * Returns true for an entry that only cancels its earlier versions. A full list drops such entries first, the oldest first,
+   * so that what has ended takes no room from what is in force.
+   */
+  readonly isCancellation?: (entry: ReplicatedEntry) => boolean;
 }
 
 export const maxEntryKeyBytes = 128;
@@ -102,8 +107,11 @@ export function hasValidKey({ key }: ReplicatedEntry): boolean {
  */
 export function fittingEntries(kind: EntryKind, entries: readonly ReplicatedEntry[]): ReplicatedEntry[] {
   const bytesBySigner = new Map<string, number>();
-  const ranked = entries.map((entry) => {
-    const bytes = writeEntry(new Writer(), entry).length;
+  const bytesOf = (entry: ReplicatedEntry): number => writeEntry(new Writer(), entry).length;
+  const cancellations = new Set(entries.filter((entry) => kind.isCancellation?.(entry)));
+  const inForce = entries.filter((entry) => !cancellations.has(entry));
+  const ranked = inForce.map((entry) => {
+    const bytes = bytesOf(entry);
     const signerBytes = (bytesBySigner.get(entry.signer) ?? 0) + bytes;
     bytesBySigner.set(entry.signer, signerBytes);
     return { entry, bytes, signerBytes };
@@ -111,8 +119,10 @@ export function fittingEntries(kind: EntryKind, entries: readonly ReplicatedEntr
   // Interleave the entries of different signers. If the list has to be cut short, one signer then cannot crowd out the
   // others.
   if (kind.isSharedFairly === true) ranked.sort((a, b) => a.signerBytes - b.signerBytes);
+  const newestFirst = [...cancellations].sort((a, b) => b.version - a.version);
+  const all = [...ranked, ...newestFirst.map((entry) => ({ entry, bytes: bytesOf(entry) }))];
   let totalBytes = 1;
-  const fitting = ranked.slice(0, maxEntries).filter(({ bytes }) => (totalBytes += bytes) <= kind.maxBytes);
+  const fitting = all.slice(0, maxEntries).filter(({ bytes }) => (totalBytes += bytes) <= kind.maxBytes);
   const kept = new Set(fitting.map(({ entry }) => entry));
   return entries.filter((entry) => kept.has(entry));
 }

@@ -94,12 +94,13 @@ export class EntrySet {
     if (rejection !== null) return rejection;
     const all = [...current.filter((other) => other !== stored), entry].sort((a, b) => (a.key < b.key ? -1 : 1));
     const fitting = fittingEntries(this.#rules.kind, all);
-    const isFull = fitting.length < all.length;
-    const isWithinShare =
-      this.#rules.kind.isSharedFairly === true &&
-      all.every((one) => one.signer !== entry.signer || fitting.includes(one));
+    const fits = new Set(fitting);
+    const lost = all.filter((one) => !fits.has(one) && this.#rules.kind.isCancellation?.(one) !== true);
+    const isFull = lost.length > 0;
+    const isWithinShare = this.#rules.kind.isSharedFairly === true && lost.every((one) => one.signer !== entry.signer);
     const isStored = !isFull || isWithinShare || (mayDisplace && fitting.includes(entry));
-    if (isStored) this.#entries = fitting;
+    // An old cancellation that does not fit is offered again in every round, and must not count as a change.
+    if (isStored && (stored !== undefined || fits.has(entry))) this.#entries = fitting;
     // Return `full` also if the new entry was stored but displaced another entry, so that the caller logs the loss.
     return isFull && (mayDisplace || !isStored) ? 'full' : null;
   }

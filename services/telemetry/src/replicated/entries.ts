@@ -20,7 +20,7 @@ export type ReplicatedKind = RecordKind<readonly ReplicatedEntry[]> & EntryKind;
 export function replicatedKind(
   definition: Pick<
     ReplicatedKind,
-    'name' | 'number' | 'priority' | 'shrinks' | 'summary' | 'maxLifetimeMs' | 'isSharedFairly'
+    'name' | 'number' | 'priority' | 'shrinks' | 'summary' | 'maxLifetimeMs' | 'isSharedFairly' | 'isCancellation'
   > & {
     readonly maxBytes?: number;
   },
