@@ -71,6 +71,16 @@ A POST request may send its parameters as strings in a JSON body instead. An unk
 
 ${table(['Request', 'Parameter', 'Meaning'], parameters)}
 
+## Writes
+
+A POST request is answered with 200 when its change is on the node's disk, and a read shows the change. After
+\`not-saved\`, the change applies and spreads, but a restart of that node may lose it. After \`outcome-unknown\` or a
+timeout, the change may have been made.
+
+In these cases, repeat the request with the same header \`Idempotency-Key\`, such as a UUID. A node remembers its last 128
+keys. Other nodes and a restarted node recognize the keys of the silences and notes that they list, and of each node's last
+four marks. A node of 0.9.0 ignores the header.
+
 ## Errors
 
 An error is \`application/problem+json\` (RFC 9457). Its \`type\` is \`urn:starling:problem:<name>\`, and its \`detail\` says what is

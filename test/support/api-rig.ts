@@ -57,6 +57,7 @@ export class ApiRig {
     const api = await startApi({
       view: this.view,
       dismiss: () => undefined,
+      unsavedAmong: () => Promise.resolve([]),
       onViewed: () => undefined,
       findings,
       monitorHandlers: monitorHandlers(findings, clock),

@@ -1,6 +1,8 @@
 /** Asks a node by the operation ids of the API, which decide the path, the method and the type of the answer. */
+import { randomUUID } from 'node:crypto';
 import { type Answers, apiRoutes, type RouteNames } from '@starling/contract';
-import { fetchFrom, gatewayUrl } from './gateway-client.js';
+import { fetchFrom, gatewayUrl, UnconfirmedError } from './gateway-client.js';
+import { UsageError } from './usage.js';
 
 type OperationId = keyof typeof apiRoutes;
 type Query<Id extends OperationId> = { readonly [Name in RouteNames<Id, 'query'>]?: string | undefined };
@@ -36,6 +38,38 @@ export class ApiClient {
     id = '',
     kind = '',
   ): Promise<NoInfer<Answers[Id]>> {
+    return this.#send<Answers[Id]>(operationId, query, id, kind);
+  }
+
+  /**
+   * Sends a request that adds an item, for a command with `requestIdFlag`. If the item is not confirmed, the error says how
+   * to repeat the command without adding a second item.
+   * @throws CommandError
+   */
+  add<Id extends 'addSilence' | 'addMark' | 'addIncidentNote'>(
+    operationId: Id,
+    query: Query<Id>,
+    requestId: string = randomUUID(),
+    id = '',
+  ): Promise<NoInfer<Answers[Id]>> {
+    if (!/^[\w.:/-]{1,255}$/.test(requestId))
+      throw new UsageError('--request-id takes up to 255 letters, digits and the signs . : / - _');
+    const answer = this.#send<unknown>(operationId, query, id, '', requestId).catch((error: unknown) => {
+      if (!(error instanceof UnconfirmedError)) throw error;
+      throw new UnconfirmedError(
+        `${error.message}\nTo repeat the command without a second effect, add --request-id ${requestId}`,
+      );
+    });
+    return answer as never;
+  }
+
+  #send<Answer>(
+    operationId: OperationId,
+    query: Readonly<Record<string, string | undefined>>,
+    id: string,
+    kind: string,
+    requestId?: string,
+  ): Promise<Answer> {
     const { method, path, response } = apiRoutes[operationId];
     const search = this.search(query);
     return fetchFrom(
@@ -43,6 +77,7 @@ export class ApiClient {
       path.replace(':id', encodeURIComponent(id)).replace(':kind', kind) + search,
       response,
       method,
+      requestId,
     );
   }
 

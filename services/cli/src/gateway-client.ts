@@ -1,9 +1,11 @@
 /** Requests to the HTTP API of a gateway, or to the API of the node of this host. */
+import { randomUUID } from 'node:crypto';
 import { userInfo } from 'node:os';
 import { isAbsolute } from 'node:path';
 import {
   compileValidator,
   formatPerson,
+  idempotencyKeyHeader,
   parseJson,
   personHeader,
   printable,
@@ -11,6 +13,7 @@ import {
   type Problem,
   schemas,
 } from '@starling/contract';
+import { wasNeverSent } from '@starling/runtime';
 import type { Dispatcher, RequestInit } from 'undici';
 import { sendControlRequest } from './cluster/control.js';
 import { clusterPaths } from './cluster/cluster-paths.js';
@@ -24,7 +27,7 @@ import { openTunnel } from './hosts/tunnel.js';
 import { commandName } from './installation.js';
 import { credentialHeaders, describeProxyAnswer, type HttpAnswer, rememberLogin } from './proxy-login.js';
 import { readSavedGateway, type SavedGateway } from './saved-gateway.js';
-import { CommandError, UsageError } from './usage.js';
+import { CommandError, NoAnswerError, UsageError } from './usage.js';
 
 /** A POST request may wait for a receiver of notifications. */
 const timeoutsMs = { GET: 10_000, POST: 15_000 } as const;
@@ -44,6 +47,14 @@ export const gatewayFlags = {
 export const queryFlags = {
   ...gatewayFlags,
   dir: { value: 'folder', help: 'ask the node that runs with this folder of "join --dir", without a gateway' },
+} as const;
+
+/** The flag of the commands that would add a second item if they were simply run again. */
+export const requestIdFlag = {
+  'request-id': {
+    value: 'id',
+    help: 'a unique text; a repetition of the command with the same text has no second effect',
+  },
 } as const;
 
 /** The saved gateways that this process uses, by their URL. */
@@ -135,12 +146,29 @@ export async function fetchFrom<T>(
   path: string,
   schema: Parameters<typeof compileValidator>[0],
   method: 'GET' | 'POST' = 'GET',
+  requestId: string = randomUUID(),
+): Promise<T> {
+  return exchange<T>(url, path, schema, method, requestId).catch((error: unknown) => {
+    if (method === 'GET' || !(error instanceof NoAnswerError)) throw error;
+    throw new UnconfirmedError(`${error.message}\nIt is unknown whether the change was made.`);
+  });
+}
+
+async function exchange<T>(
+  url: string,
+  path: string,
+  schema: Parameters<typeof compileValidator>[0],
+  method: 'GET' | 'POST',
+  requestId: string,
 ): Promise<T> {
   if (isHostFolder(url) && /[?&]target=/.test(path))
     throw new UsageError('--from needs a gateway: name one with --url.');
   const gateway = isHostFolder(url) ? null : credentialsOf(url);
   const headers: Record<string, string> = gateway === null ? {} : credentialHeaders(url, gateway);
-  if (method === 'POST') headers[personHeader] = formatPerson({ source: 'command', name: userName() });
+  if (method === 'POST') {
+    headers[personHeader] = formatPerson({ source: 'command', name: userName() });
+    headers[idempotencyKeyHeader] = `"${requestId}"`;
+  }
   const tunnel = await tunnelTo(url);
   const hasLogin = headers['authorization']?.startsWith('Basic ') === true;
   // A redirect would turn a POST into a GET that changes nothing, or carry the token to another server.
@@ -167,13 +195,15 @@ export async function fetchFrom<T>(
       : `Is the gateway running? ${anyHostAdvice}`;
     const destination = gatewaysByUrl.get(url)?.ssh;
     const place = destination === undefined ? url : `${url} on ${destination}`;
-    throw new CommandError(`${place} does not answer: ${reason}. ${advice}`);
+    throw new (wasNeverSent(error) ? CommandError : NoAnswerError)(`${place} does not answer: ${reason}. ${advice}`);
   }
-  if (response.status === 401 && (await learnRemoteToken(gateway))) return fetchFrom(url, path, schema, method);
+  if (response.status === 401 && (await learnRemoteToken(gateway)))
+    return exchange(url, path, schema, method, requestId);
   const answer = parseJson(text);
   if (response.ok && compileValidator(schema)(answer)) return answer as T;
   if (!response.ok && compileValidator(schemas.problemDetails)(answer)) throw errorOf(answer as Problem);
-  throw new CommandError(
+  // A proxy answers with these statuses when it has given up waiting for the gateway, or has lost its connection.
+  throw new (response.status === 502 || response.status === 504 ? NoAnswerError : CommandError)(
     (isHostFolder(url) ? null : describeProxyAnswer(url, response, hasLogin)) ??
       `${url}${path} is not the API of a Starling gateway (status ${response.status}). Check the address in --url.`,
   );
@@ -229,6 +259,9 @@ export function userName(): string {
 
 export class UnknownMetricError extends CommandError {}
 
+/** A change is not saved, or nobody knows whether it was made. The change may be in force. */
+export class UnconfirmedError extends CommandError {}
+
 function errorOf({ type, detail }: Problem): CommandError {
   const text = printable(detail);
   if (type === problem('unknown-path', '').type)
@@ -237,6 +270,8 @@ function errorOf({ type, detail }: Problem): CommandError {
     );
   if (type === problem('telemetry-only', '').type) return new CommandError(`${text} Ask a full node with --from.`);
   if (type === problem('unknown-metric', '').type) return new UnknownMetricError(text);
+  if (type === problem('not-saved', '').type || type === problem('outcome-unknown', '').type)
+    return new UnconfirmedError(text);
   const isUnreachable = type === problem('node-unreachable', '').type;
   return new CommandError(isUnreachable ? `${text} ${anyHostAdvice} To ask another node, use --from.` : text);
 }

@@ -27,3 +27,6 @@ export class UsageError extends Error {
 export class CommandError extends Error {
   override readonly name = 'CommandError';
 }
+
+/** A request has got no answer, although the request may have arrived. */
+export class NoAnswerError extends CommandError {}

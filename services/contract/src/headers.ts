@@ -21,3 +21,6 @@ export const sessionSecretHeader = 'starling-session-secret';
  * `?secret=`. A proxy may log that URL, and the characters open nothing but the stream.
  */
 export const streamSecretLength = 32;
+
+/** Names a POST request, so that a repetition of the request has no second effect (draft-ietf-httpapi-idempotency-key-header). */
+export const idempotencyKeyHeader = 'idempotency-key';

@@ -31,11 +31,14 @@ export const problems = {
   'method-not-allowed': { status: 405, title: 'Method not allowed' },
   'request-timeout': { status: 408, title: 'Request timeout' },
   'too-large': { status: 413, title: 'Request too large' },
+  'idempotency-key-reused': { status: 422, title: 'Idempotency key used for another request' },
   'upgrade-required': { status: 426, title: 'WebSocket required' },
   'headers-too-large': { status: 431, title: 'Request headers too large' },
   'internal-error': { status: 500, title: 'Internal error' },
   'node-unreachable': { status: 502, title: 'Node unreachable' },
+  'outcome-unknown': { status: 502, title: 'Outcome unknown' },
   'too-many-streams': { status: 503, title: 'Too many open streams' },
+  'not-saved': { status: 507, title: 'Change not saved' },
 } as const;
 
 export type ProblemName = keyof typeof problems;

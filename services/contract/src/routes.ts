@@ -198,5 +198,10 @@ export type RouteHandlers = {
     readonly reader?: string | undefined;
     /** Present for a POST request that names its sender. */
     readonly person?: Person | undefined;
+    /**
+     * Eight hexadecimal digits that are the same for each repetition of a POST request with an idempotency key, on every node.
+     * A handler that creates an item stores this id, and so recognizes a repetition after a restart or a failover.
+     */
+    readonly writeId?: string | undefined;
   }) => Answers[Id] | Promise<Answers[Id]>;
 };

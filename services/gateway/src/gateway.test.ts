@@ -227,7 +227,8 @@ describe('requests', () => {
     await rig.request(url);
     rig.other.closesReusedConnections = true;
     expect((await rig.request(url)).status).toBe(200);
-    expect((await rig.request(`${paths.forget(id)}?target=there`, { method: 'POST' })).status).toBe(502);
+    const answer = await rig.request(`${paths.forget(id)}?target=there`, { method: 'POST' });
+    expect([answer.status, problemOf(answer).type]).toEqual([502, 'urn:starling:problem:outcome-unknown']);
     expect(rig.other.requestedPaths).toEqual([paths.peers, paths.peers, paths.peers, paths.forget(id)]);
   });
 

@@ -3,9 +3,10 @@
  * key, so it can get only the few kinds of edits that the editor signs.
  */
 import { paths, type PolicyResponse, ProblemError } from '@starling/contract';
+import { identityOf, RememberedResults } from '@starling/http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { askEditor, hasEditor } from './editor-client.js';
-import { querystring, send } from './proxy.js';
+import { idempotencyHeaderOf, querystring, send } from './proxy.js';
 import type { Target } from './target.js';
 
 const schema = {
@@ -20,6 +21,8 @@ export function addPolicyEdits(
   socketPath: string | null | undefined,
   targetOf: (request: FastifyRequest) => Target,
 ): void {
+  // A repeated edit sends the policy that was signed first, so that the edit is not made on top of its own result.
+  const signedEdits = new RememberedResults<URLSearchParams | null>();
   app.post<{ Querystring: { readonly edit?: string } }>(paths.policyEdits, { schema }, async (request, reply) => {
     if (!hasEditor(socketPath))
       throw new ProblemError(
@@ -27,14 +30,21 @@ export function addPolicyEdits(
         'This gateway has no policy editor. Use "starling mute", "starling check" or "starling rules set".',
       );
     const target = targetOf(request);
-    const policy = (await target.read(paths.policy)) as Partial<PolicyResponse> | null;
-    if (policy?.source === undefined)
-      throw new ProblemError('node-unreachable', `${target.name} did not return its policy. Nothing was changed.`);
-    const { source, entry = null, received = null } = policy;
-    const answer = await askEditor(socketPath, { edit: request.query.edit ?? '{}', source, entry, received });
-    if (!answer.ok) throw new ProblemError('policy-rejected', answer.reason);
-    if (answer.entry === null) return send(target, paths.policy, 'GET', reply);
-    const query = new URLSearchParams({ entry: answer.entry, replaces: received ?? '' });
-    return send(target, `${paths.policy}?${query.toString()}`, 'POST', reply);
+    const { edit = '{}' } = request.query;
+    const identity = identityOf(request.headers, paths.policyEdits, { edit });
+    const query = await signedEdits.once(identity, () => signEdit(socketPath, target, edit));
+    if (query === null) return send(target, paths.policy, 'GET', reply);
+    return send(target, `${paths.policy}?${query.toString()}`, 'POST', reply, idempotencyHeaderOf(request));
   });
+}
+
+/** Returns the query that applies the edited policy, or null if the edit changes nothing. @throws ProblemError */
+async function signEdit(socketPath: string, target: Target, edit: string): Promise<URLSearchParams | null> {
+  const policy = (await target.read(paths.policy)) as Partial<PolicyResponse> | null;
+  if (policy?.source === undefined)
+    throw new ProblemError('node-unreachable', `${target.name} did not return its policy. Nothing was changed.`);
+  const { source, entry = null, received = null } = policy;
+  const answer = await askEditor(socketPath, { edit, source, entry, received });
+  if (!answer.ok) throw new ProblemError('policy-rejected', answer.reason);
+  return answer.entry === null ? null : new URLSearchParams({ entry: answer.entry, replaces: received ?? '' });
 }

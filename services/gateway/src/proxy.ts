@@ -5,17 +5,22 @@ import {
   csvMediaType,
   formatPerson,
   healthCheckHeader,
+  idempotencyKeyHeader,
   ProblemError,
   paths,
   personHeader,
   problemMediaType,
 } from '@starling/contract';
-import { readerHeader, readerKeyOf } from '@starling/http';
+import { idempotencyKeyOf, readerHeader, readerKeyOf } from '@starling/http';
+import { wasNeverSent } from '@starling/runtime';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Failover } from './failover.js';
 import { gatewayLimits } from './gateway-limits.js';
 import type { PersonReader } from './people.js';
 import { type Target, connectionErrorReason } from './target.js';
+
+/** The answers that concern the client's request. All other answers concern only the gateway and the node. */
+const forwardedStatuses: ReadonlySet<number> = new Set([200, 400, 404, 409, 422, 507]);
 
 /** Selects the node that answers. */
 export const querystring = { type: 'object', properties: { target: { type: 'string' } } } as const;
@@ -42,6 +47,7 @@ export function addProxy(
     const headers = {
       [readerHeader]: readerKeyOf(request),
       ...(person && { [personHeader]: formatPerson(person) }),
+      ...(method === 'POST' && idempotencyHeaderOf(request)),
       ...(healthCheckHeader in request.headers && { [healthCheckHeader]: 'true' }),
     };
     if (selected !== null) return send(selected, path, method, reply, headers);
@@ -74,6 +80,12 @@ export function addProxy(
     });
 }
 
+/** Returns the header with which a node recognizes a repetition of the client's request. @throws ProblemError */
+export function idempotencyHeaderOf({ headers }: FastifyRequest): Record<string, string> {
+  const key = idempotencyKeyOf(headers);
+  return key === undefined ? {} : { [idempotencyKeyHeader]: `"${key}"` };
+}
+
 /** Sends a request to a node, and passes the node's answer on. */
 export async function send(
   target: Target,
@@ -84,15 +96,16 @@ export async function send(
 ): Promise<FastifyReply> {
   const timeoutMs = method === 'POST' ? gatewayLimits.actionTimeoutMs : undefined;
   const answer: IncomingMessage = await target.request(path, method, timeoutMs, headers).catch((error: Error) => {
-    throw new ProblemError('node-unreachable', `${target.name}: ${connectionErrorReason(error)}`);
+    const reason = `${target.name}: ${connectionErrorReason(error)}`;
+    if (method === 'GET' || wasNeverSent(error)) throw new ProblemError('node-unreachable', reason);
+    throw new ProblemError('outcome-unknown', `${reason} It is unknown whether the change was made.`);
   });
   const status = answer.statusCode ?? 0;
   if (status === 431) {
     answer.destroy();
     throw new ProblemError('too-large', 'The parameters are too long for a node. Shorten them.');
   }
-  // Errors caused by the request of the browser are forwarded. All others concern the gateway and the node only.
-  if (status !== 200 && status !== 400 && status !== 404 && status !== 409) {
+  if (!forwardedStatuses.has(status)) {
     answer.destroy();
     throw new ProblemError(
       'node-unreachable',

@@ -1,6 +1,7 @@
 export { WebSocketLiveness } from './websocket-liveness.js';
 export { checkLoopbackHost } from './host-check.js';
 export { addStreamRoute, createHttpApp, type HttpApp, listen, webSocketCloseCodes } from './http-app.js';
+export { idempotencyKeyOf, identityOf, RememberedResults } from './idempotency.js';
 export { schemaController } from './lazy-validation.js';
 export { listenOn } from './limited-server.js';
 export { type MetricsPort, openMetricsPort } from './metrics-port.js';

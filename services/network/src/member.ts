@@ -25,8 +25,16 @@ type EngineCommand = Extract<
 
 export type Command =
   | EngineCommand
-  /** Every member forgets these absent members. With `areRunning`, a member is forgotten when its run ends (PROTOCOL 8.10). */
-  | { readonly type: 'members-dismissed'; readonly nodes: readonly NodeId[]; readonly areRunning?: boolean | undefined }
+  /**
+   * Every member forgets these absent members. With `areRunning`, a member is forgotten when its run ends (PROTOCOL 8.10).
+   * With `isUrgent`, the decision is published and saved at once.
+   */
+  | {
+      readonly type: 'members-dismissed';
+      readonly nodes: readonly NodeId[];
+      readonly areRunning?: boolean | undefined;
+      readonly isUrgent?: boolean;
+    }
   /** This member's farewell will say that the member does not return. */
   | { readonly type: 'retirement-planned' }
   /** Replaces the revoked nodes and keys (PROTOCOL 5.14). */
@@ -133,7 +141,7 @@ export function memberOf(local: LocalMember): Member {
 function carryOut(command: Command, local: LocalMember): void {
   switch (command.type) {
     case 'members-dismissed':
-      return local.memory.dismiss(command.nodes, command.areRunning);
+      return local.memory.dismiss(command.nodes, command.areRunning, command.isUrgent);
     case 'retirement-planned':
       return local.driver.retireWithFarewell();
     case 'revocations-signed':

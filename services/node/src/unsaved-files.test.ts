@@ -92,3 +92,18 @@ it('a failed write of blocks rejects, and is a reading until a retry has saved t
 it('a file that repeats its writes by itself is a reading too', async () => {
   expect(await openOnFullDisk(['incarnation']).unsaved.readings()).toMatchObject([{ value: 1, reason: 'incarnation' }]);
 });
+
+it('a request learns that its file is unsaved while the disk is full or hangs, and its repetition saves the file', async () => {
+  const { disk, unsaved, watched } = openOnFullDisk();
+  void watched.write('silence');
+  expect(await unsaved.among(['a.json', 'b.json'])).toEqual(['a.json']);
+  disk.isFull = false;
+  expect(await unsaved.among(['a.json'])).toEqual([]);
+  expect(disk.text).toBe('silence');
+
+  disk.isHanging = true;
+  void watched.write('note');
+  const waiting = unsaved.among(['a.json']);
+  await vi.advanceTimersByTimeAsync(8_000);
+  expect(await waiting).toEqual(['a.json']);
+});

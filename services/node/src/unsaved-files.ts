@@ -28,6 +28,9 @@ const confirmationTimeoutMs = 2_000;
  */
 const hang = { checks: 3, checkIntervalMs: 30_000 } as const;
 
+/** A person's request waits at most this long for the disk, which is less than the timeouts of all clients. */
+const requestTimeoutMs = 8_000;
+
 const metric: MetricDefinition = {
   name: 'starling.state.unsaved',
   attributes: {},
@@ -37,11 +40,12 @@ const metric: MetricDefinition = {
 };
 
 export class UnsavedFiles {
+  readonly #files = new Map<string, WatchedFile>();
   /** The last write of each file whose last write has failed. */
   readonly #unsaved = new Map<WatchedFile, Write>();
   /** The newest write of each file that is being written. */
   readonly #latest = new Map<WatchedFile, object>();
-  readonly #running = new Set<{ readonly name: string; checks: number }>();
+  readonly #running = new Set<{ readonly name: string; readonly work: Promise<unknown>; checks: number }>();
   readonly #scheduler: Scheduler;
   readonly #otherUnsavedNames: () => readonly string[];
   #hasFailed = false;
@@ -64,6 +68,7 @@ export class UnsavedFiles {
   watch(storage: Storage): Storage {
     return (options) => {
       const file = storage(options);
+      this.#files.set(options.name, file);
       return {
         read: (parse) => file.read(parse),
         write: (text) => this.#write(file, { name: options.name, run: () => file.write(text) }),
@@ -102,6 +107,20 @@ export class UnsavedFiles {
     this.#hasFailed ||= names.length > 0;
     const reason = `${names.join(', ')}${hanging.length > 0 ? ' (a write has lasted over a minute)' : ''}`;
     return this.#hasFailed ? [{ metric, value: names.length, reason }] : [];
+  }
+
+  /** Waits for the writes of these files that have begun, repeats a failed write, and returns the files that are not saved. */
+  async among(names: readonly string[]): Promise<string[]> {
+    const isSaved = async (name: string): Promise<boolean> => {
+      for (const [file, write] of this.#unsaved) if (write.name === name) void this.#write(file, { ...write });
+      const writes = [...this.#running].flatMap((running) => (running.name === name ? running.work : []));
+      await Promise.allSettled(writes);
+      return this.#files.get(name)?.hasWriteError !== true;
+    };
+    const results = await Promise.all(
+      names.map((name) => withDeadline(this.#scheduler, requestTimeoutMs, isSaved(name))),
+    );
+    return names.filter((_, index) => results[index] !== true);
   }
 
   #watchBlockFile(name: string, file: BlockFile): BlockFile {
@@ -154,7 +173,7 @@ export class UnsavedFiles {
   }
 
   async #whileRunning<Result>(name: string, work: Promise<Result>): Promise<Result> {
-    const running = { name, checks: 0 };
+    const running = { name, work, checks: 0 };
     this.#running.add(running);
     try {
       return await work;

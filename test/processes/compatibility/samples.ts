@@ -43,6 +43,8 @@ import { savedCounters } from './requests-sample.js';
 import { votesFile } from '../../../services/monitor/src/traffic/checks/saved-votes.js';
 import { healthFile } from '../../../services/monitor/src/kubernetes/cluster-health/saved-health.js';
 import { expectationsFile } from '../../../services/monitor/src/host/expectations/stored.js';
+import { retireRequestsFile } from '../../../services/monitor/src/host/expectations/retire-requests.js';
+import { lastGoodPolicyFile } from '../../../services/monitor/src/core/policy/last-good-file.js';
 import { timelinesFile } from '../../../services/monitor/src/traffic/checks/lasting-timelines.js';
 import { workloadWaitsFile } from '../../../services/monitor/src/traffic/examination/workload-waits.js';
 import { usualWaitsFile } from '../../../services/monitor/src/traffic/examination/saved-waits.js';
@@ -319,6 +321,10 @@ export const samples: Readonly<Record<string, Sample>> = {
     occurrences: { 'upgraded postgresql-16': [timeMs] },
     facts: { bootId: 'a boot id', kernel: '6.8.0-52-generic', name: 'web-1', version: '0.2.0', policy: '0123abcd' },
     packages: { path: '/var/log/dpkg.log', inode: 7, size: 4_096, modifiedMs: timeMs },
+  }),
+  'policy-file.json': stateSample(lastGoodPolicyFile, { text: 'rules:\n  swap: false\n' }),
+  'retire-requests.json': stateSample(retireRequestsFile, {
+    requests: [{ subject: '5f1c0a9e3b7d42', nonce: '0a9e3b', untilMs: timeMs }],
   }),
   'check-availability.json': stateSample(
     availabilityFile,

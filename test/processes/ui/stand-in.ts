@@ -63,6 +63,7 @@ export async function startStandIn({
       ...{ view: state, cluster, log, version: self.version, listen: { host, port: 0 }, tls: () => certificates },
       clock,
       dismiss: (ids) => network.forget(ids),
+      unsavedAmong: () => Promise.resolve([]),
       onViewed: () => undefined,
       findings,
       monitorHandlers: monitorHandlers(findings, clock, handlers.listChanges),

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { fetchTrust, noAnswerText } from './rest.js';
+import { fetchTrust, forgetNode, noAnswerText } from './rest.js';
 
 afterEach(() => vi.unstubAllGlobals());
 
@@ -15,4 +15,20 @@ it('reports that the gateway does not answer if the timeout ends while the body 
 it('names the proxy if the answer is not JSON', async () => {
   answerWith('<html>');
   await expect(fetchTrust()).rejects.toThrow('Check the proxy in front of it.');
+});
+
+it('repeats the idempotency key of an action until the outcome is known', async () => {
+  const keys: (string | null)[] = [];
+  const notSaved = new Response('{"type":"urn:starling:problem:not-saved","detail":"Not saved."}', { status: 507 });
+  const answers = [null, notSaved, new Response('{}'), new Response('{}')];
+  vi.stubGlobal('fetch', (_url: string, { headers }: RequestInit) => {
+    keys.push(new Headers(headers).get('idempotency-key'));
+    const answer = answers.shift();
+    return answer ? Promise.resolve(answer) : Promise.reject(new TypeError('Failed to fetch'));
+  });
+  await expect(forgetNode('a', null)).rejects.toThrow('It is unknown whether the change was made.');
+  await expect(forgetNode('a', null)).rejects.toMatchObject({ message: 'Not saved.', isUnconfirmed: true });
+  await forgetNode('a', null);
+  await forgetNode('a', null);
+  expect(keys.map((key) => key === keys[0])).toEqual([true, true, true, false]);
 });

@@ -1,5 +1,6 @@
 /** Requests to the HTTP API of the gateway. */
 import {
+  idempotencyKeyHeader,
   pageOriginHeader,
   parseJson,
   paths,
@@ -84,6 +85,8 @@ export class GatewayApiError extends Error {
   status: number | null = null;
   /** The `type` of the problem in the response. */
   problemType: string | undefined;
+  /** True if an action is not saved, or if nobody knows whether it was carried out. The action may be in force. */
+  isUnconfirmed = false;
 }
 
 /** A node with telemetry only also answers 404, to each request that needs the monitor. */
@@ -98,12 +101,36 @@ export function urlOf(path: string, from: string | null, fields: Readonly<Record
   return query === '' ? `.${path}` : `.${path}?${query}`;
 }
 
+/** The last action, while it runs or is unconfirmed. A second click on its button repeats the action's idempotency key. */
+let openAction: { readonly url: string; readonly key: string } | null = null;
+
 /** @throws GatewayApiError */
 export async function request<T>(
   url: string,
   method = 'GET',
   headers: Readonly<Record<string, string>> = {},
 ): Promise<T> {
+  if (method !== 'POST' || url === urlOf(paths.session, null)) return exchange(url, method, headers);
+  // `randomUUID` is missing on a page without HTTPS.
+  if (openAction?.url !== url) openAction = { url, key: crypto.getRandomValues(new Uint32Array(4)).join('-') };
+  const action = openAction;
+  let isUnconfirmed = false;
+  try {
+    return await exchange(url, method, { ...headers, [idempotencyKeyHeader]: `"${action.key}"` });
+  } catch (error) {
+    if (!(error instanceof GatewayApiError)) throw error;
+    const isFromProxy = error.problemType === undefined && (error.status === 502 || error.status === 504);
+    const isUnanswered = error.message === noAnswerText || isFromProxy;
+    if (isUnanswered) error.message += ' It is unknown whether the change was made.';
+    isUnconfirmed = error.isUnconfirmed =
+      isUnanswered || /:(?:not-saved|outcome-unknown)$/.test(error.problemType ?? '');
+    throw error;
+  } finally {
+    if (openAction === action && !isUnconfirmed) openAction = null;
+  }
+}
+
+async function exchange<T>(url: string, method: string, headers: Readonly<Record<string, string>>): Promise<T> {
   let response: Response;
   let text: string;
   try {
@@ -130,7 +157,7 @@ export async function request<T>(
   if (needsToken && headers[tokenHeader] === undefined) {
     tokenRequests.dispatchEvent(new Event('required'));
     // An action is finished after the sign-in.
-    if (method === 'POST' && (await signInOutcome())) return request(url, method, headers);
+    if (method === 'POST' && (await signInOutcome())) return exchange(url, method, headers);
     throw new GatewayApiError('Sign in, then try again.');
   }
   // The gateway never redirects.

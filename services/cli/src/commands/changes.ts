@@ -12,7 +12,7 @@ import {
 } from '@starling/contract';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { queryFlags } from '../gateway-client.js';
+import { queryFlags, requestIdFlag } from '../gateway-client.js';
 import { formatTable } from '../table.js';
 import { findTeam, teamFlags } from '../team-filter.js';
 import { jsonFlag, printResult, timeOf } from '../terminal.js';
@@ -47,7 +47,7 @@ export const changesCommand = defineCommand({
     const answer = { ...all, changes: all.changes.filter(isOwn) };
     printResult(json, answer, csv ? changesCsv(answer) : formatChanges(answer));
     if (answer.omitted > 0)
-      process.stderr.write(`${answer.omitted} older changes are left out. Name one node to see them.\n`);
+      process.stderr.write(`${answer.omitted} older changes are left out, because a journal or the answer is full.\n`);
     if (answer.withoutJournal.length > 0)
       process.stderr.write(
         `The changes of ${printable(listOf(answer.withoutJournal))} are unknown: STARLING_CHANGES is false there, or the node runs with telemetry only.\n`,
@@ -66,11 +66,12 @@ export const markCommand = defineCommand({
   flags: {
     ...queryFlags,
     node: { value: 'name', help: 'the machine that was changed' },
+    ...requestIdFlag,
     ...jsonFlag,
   },
-  async run({ text, node, json, ...target }): Promise<number> {
+  async run({ text, node, json, 'request-id': requestId, ...target }): Promise<number> {
     const api = await ApiClient.open(target);
-    const answer = await api.ask('addMark', { text, node });
+    const answer = await api.add('addMark', { text, node }, requestId);
     const lines = answer.changes.map(
       ({ subject, name, time }) =>
         `Marked "${subject}" for ${name || 'the whole network'} at ${timeOf(time, answer.asOf.time)}.`,

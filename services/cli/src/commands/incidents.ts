@@ -24,7 +24,7 @@ import {
 } from '@starling/contract';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { queryFlags } from '../gateway-client.js';
+import { queryFlags, requestIdFlag } from '../gateway-client.js';
 import { formatTable } from '../table.js';
 import { findTeam, teamFlags } from '../team-filter.js';
 import { coloured, jsonFlag, printResult, timeOf } from '../terminal.js';
@@ -61,8 +61,9 @@ export const incidentsCommand = defineCommand({
     markdown: { help: 'print the report of one incident as Markdown' },
     note: { value: 'text', help: 'add a note of at most 1,000 bytes to the report of one incident' },
     'withdraw-note': { value: 'id', help: 'erase a note of one incident on all nodes; the incident lists the ids' },
+    ...requestIdFlag,
   },
-  async run({ 'withdraw-note': withdrawnNote, ...values }): Promise<number> {
+  async run({ 'withdraw-note': withdrawnNote, 'request-id': requestId, ...values }): Promise<number> {
     const { node, since, cause, json, csv, markdown, note, namespace, selector, ...target } = values;
     if (json && csv) throw new UsageError('Choose either --json or --csv.');
     const isOne = node !== undefined && parseIncidentId(node) !== null;
@@ -81,7 +82,7 @@ export const incidentsCommand = defineCommand({
       }
     }
     if (isOne && note !== undefined) {
-      const answer = await api.ask('addIncidentNote', { text: note }, node);
+      const answer = await api.add('addIncidentNote', { text: note }, requestId, node);
       if (!markdown) {
         printResult(json, answer, `Added to the report: ${printable(answer.note.text)}\n`);
         return commandExitCodes.done;

@@ -84,7 +84,9 @@ export const revoke = defineCommand({
     // Read first: the answering node may drop a silence that other nodes keep.
     const warnings = await silenceWarnings(api, nodes, [...wanted, ...foreign]);
     const plan = { cluster: network.cluster, signer, listId: folder.listIdOf(signer), present, nowMs };
-    for (const entry of planEntries(wanted, plan))
+    const planned = planEntries(wanted, plan);
+    // Without news, a known entry is sent again, because the node may have failed to save the list.
+    for (const entry of planned.length > 0 ? planned : present.filter((one) => one.signer === signer.id).slice(0, 1))
       answer = await api.ask('addRevocations', { entry: formatEntry(revocationsKind, entry) });
     folder.saveRevocations(wanted);
     report.write([...targets.map((target) => describeTarget(target, nodes)), ...warnings].join(''));

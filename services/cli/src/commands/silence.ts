@@ -2,7 +2,7 @@
 import { describePerson, printable, type SilencesResponse } from '@starling/contract';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { queryFlags } from '../gateway-client.js';
+import { queryFlags, requestIdFlag } from '../gateway-client.js';
 import { commandName } from '../installation.js';
 import { findTeam, silenceLabelOf, teamFlags } from '../team-filter.js';
 import { jsonFlag, printResult, timeOf } from '../terminal.js';
@@ -37,10 +37,22 @@ export const silenceCommand = defineCommand({
     label: { value: 'key=value', help: 'only nodes with this label' },
     ...teamFlags,
     rule: { value: 'name', help: 'only this rule or cause, such as filesystem-full or missing' },
+    ...requestIdFlag,
     ...jsonFlag,
     ...queryFlags,
   },
-  async run({ node, id, url, dir, from, json, namespace, selector, ...flags }): Promise<number> {
+  async run({
+    node,
+    id,
+    url,
+    dir,
+    from,
+    json,
+    namespace,
+    selector,
+    'request-id': requestId,
+    ...flags
+  }): Promise<number> {
     const teamLabel = silenceLabelOf({ namespace, selector });
     if (teamLabel !== undefined && (node ?? flags.label) !== undefined)
       throw new UsageError('--namespace and --selector go with neither a node, --label, "list" nor "cancel".');
@@ -56,8 +68,10 @@ export const silenceCommand = defineCommand({
     if (fields['start'] !== undefined) fields['start'] = readStart(fields['start'], Date.now());
     const api = await ApiClient.open({ url, dir, from });
     await findTeam(api, { namespace, selector });
-    const operations = { add: 'addSilence', list: 'listSilences', cancel: 'cancelSilence' } as const;
-    const answer = await api.ask(operations[action], fields, id);
+    const operations = { list: 'listSilences', cancel: 'cancelSilence' } as const;
+    const answer = await (action === 'add'
+      ? api.add('addSilence', fields, requestId)
+      : api.ask(operations[action], fields, id));
     printResult(json, answer, formatSilences(action, answer));
     if (fields['start'] !== undefined && !answer.silences.some((silence) => beginsLater(silence, answer.asOf.time)))
       process.stderr.write('The silence has begun already, because its start has passed.\n');

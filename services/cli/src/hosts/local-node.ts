@@ -4,9 +4,10 @@ import { request as requestPlain, type RequestOptions } from 'node:http';
 import { request as requestSecure } from 'node:https';
 import { text as readAll } from 'node:stream/consumers';
 import { connect, type TLSSocket } from 'node:tls';
+import { wasNeverSent } from '@starling/runtime';
 import { buildTls, CertificateError, parseCertificates, TrustedRoots } from '@starling/runtime/certificates';
 import { isFileError } from '../files.js';
-import { CommandError } from '../usage.js';
+import { CommandError, NoAnswerError } from '../usage.js';
 import type { ClientCertificate, HostFolder } from './host-folder.js';
 
 /** @throws CommandError */
@@ -40,7 +41,7 @@ export async function requestLocalNode(
       return send({ createConnection: () => socket });
     });
   } catch (error) {
-    throw new CommandError(
+    throw new (wasNeverSent(error) ? CommandError : NoAnswerError)(
       `The node of this host does not answer at ${url}: ${(error as Error).message}. Is it running?`,
     );
   }

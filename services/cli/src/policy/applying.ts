@@ -131,8 +131,11 @@ async function signAndSend(
   const [previous] = verifiedEntries(policyKind, before.entry ?? '', folder.network());
   const signer = folder.signer();
   // An unchanged text is signed again if the key has changed, so that the old key can be removed from the nodes.
-  if (before.received === policy.version && previous?.signer === signer.id && !hasFewerAdditions) return before;
-  const entry = signPolicy(policy, before.entry, folder, Date.now(), additions);
+  const isUnchanged = before.received === policy.version && previous?.signer === signer.id && !hasFewerAdditions;
+  // An unchanged entry is sent again, because the node may have failed to save the entry.
+  const entry = isUnchanged
+    ? formatEntry(policyKind, previous)
+    : signPolicy(policy, before.entry, folder, Date.now(), additions);
   return api.ask('applyPolicy', { entry, replaces: before.received ?? '' });
 }
 

@@ -9,7 +9,11 @@ import { selectedSeries } from '../schemas/selected-series.js';
 const response = object({
   asOf,
   changes: { type: 'array', items: change, description: 'Oldest first' },
-  omitted: { type: 'integer', description: 'The number of older changes that did not fit in the answer' },
+  omitted: {
+    type: 'integer',
+    description:
+      'The number of older changes that did not fit in the answer or in a journal, which counts them by whole days',
+  },
   withoutJournal: {
     type: 'array',
     items: { type: 'string' },

@@ -178,8 +178,9 @@ export class NetworkMemory {
   /**
    * Every node forgets these absent nodes (PROTOCOL 8.10).
    * @param areRunning true for nodes that still run, and are forgotten whenever their present run falls silent
+   * @param isUrgent true if a person waits, so that the dismissal is published and saved at once
    */
-  dismiss(ids: readonly NodeId[], areRunning = false): void {
+  dismiss(ids: readonly NodeId[], areRunning = false, isUrgent = false): void {
     const added = ids.flatMap((nodeId) => {
       const newest = this.#options.bundlesOf(nodeId)[0]?.bundle;
       if (newest === undefined) return [];
@@ -188,7 +189,8 @@ export class NetworkMemory {
     });
     if (added.length === 0) return;
     this.#options.log.info({ nodes: added.map(({ nodeId }) => nodeId) }, 'Failed nodes dismissed');
-    this.#addDismissals(added, areRunning);
+    this.#addDismissals(added, areRunning || isUrgent);
+    if (isUrgent) void this.#save();
   }
 
   /** Returns the decision that has taken the node off the roster, unless the node has returned since. */
@@ -303,7 +305,7 @@ export class NetworkMemory {
   #saveSoon(): void {
     if (this.#saveIsDue) return;
     this.#saveIsDue = true;
-    this.#tasks.after(this.#options.sampleIntervalMs, () => void this.#save());
+    this.#tasks.after(this.#options.sampleIntervalMs, () => void (this.#saveIsDue && this.#save()));
   }
 
   #save(): Promise<void> {

@@ -80,7 +80,6 @@ export class Replica {
   #saved: readonly ReplicatedEntry[];
   #kept: readonly KeptEntry[] = [];
   #published: readonly ReplicatedEntry[] = [];
-  #writing: Promise<void> = Promise.resolve();
   #roundsWaited = 0;
   #wasFull = false;
   #hasReceivedEntries = false;
@@ -122,21 +121,20 @@ export class Replica {
   }
 
   /** Signs and publishes a new entry, which replaces any entry with the same key. */
-  put(draft: EntryDraft, signer: EntrySigner): Promise<EntryRejection | null> {
+  put(draft: EntryDraft, signer: EntrySigner): EntryRejection | null {
     const previous = this.entries().find(({ key }) => key === draft.key);
     const scope = { cluster: this.#host.self.cluster, kind: this.#options.kind };
     return this.add(signEntry(scope, draft, signer, { previous, nowMs: this.#nowMs }));
   }
 
   /**
-   * Stores and publishes an entry that was signed elsewhere. Resolves to null, or to the reason why nothing changed.
+   * Publishes an entry that was signed elsewhere, and begins to save it. Returns null, or the reason why nothing changed.
    */
-  async add(entry: ReplicatedEntry): Promise<EntryRejection | null> {
+  add(entry: ReplicatedEntry): EntryRejection | null {
     const rejection = this.#set.add(entry, this.#nowMs);
     if (rejection !== null) return rejection;
     this.#publish(this.entries());
     this.#saveIfChanged();
-    await this.#writing;
     return null;
   }
 
@@ -252,7 +250,7 @@ export class Replica {
   #save(): void {
     // The state is tracked only from the first change on, so that a network without entries has no file.
     this.#state.track(() => ({ entries: this.#saved, kept: this.#kept }));
-    this.#writing = this.#writing.then(() => this.#state.save());
+    void this.#state.save();
   }
 }
 

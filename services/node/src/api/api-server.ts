@@ -17,6 +17,7 @@ import { addOpenApiRoute } from './openapi-route.js';
 import { addRoutes, type Audience } from './routes.js';
 import { secureContext } from './secure-context.js';
 import { Streams } from './streams.js';
+import { Writes } from './writes.js';
 
 export interface ApiServer extends Omit<Api, 'address'> {
   accept(socket: Socket): void;
@@ -92,7 +93,7 @@ export async function createApiServer(options: ApiOptions): Promise<ApiServer> {
     };
   };
   const [trusted, members] = [audienceFor(options.view), audienceFor(withoutConnections(options.view))];
-  addRoutes(httpApp, ({ raw }) =>
+  addRoutes(httpApp, new Writes(options), ({ raw }) =>
     options.showsConnectionsToMembers === true || maySeeConnections(raw.socket, options.tls()?.chainPem)
       ? trusted
       : members,

@@ -16,6 +16,8 @@ export interface ApiOptions extends NodeHandlerOptions {
   readonly handlers: Partial<RouteHandlers>;
   /** Returns the handlers for a group of clients, who may see only this view. */
   readonly monitorHandlers: (view: NetworkReader) => MonitorHandlers;
+  /** Waits for the writes of these files of the data directory, and resolves to the files that are not saved. */
+  readonly unsavedAmong: (names: readonly string[]) => Promise<string[]>;
   /** Called for each request except health checks, and regularly while a stream is open. */
   readonly onRead?: () => void;
   /** Otherwise only a gateway and the certificate of this node can read its connections. */

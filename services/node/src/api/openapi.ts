@@ -110,6 +110,14 @@ const target = {
   schema: { type: 'string' },
 };
 
+const idempotencyKey = {
+  name: 'Idempotency-Key',
+  in: 'header',
+  required: false,
+  description: 'A unique text, such as a UUID. A repetition of the request with the same key has no second effect',
+  schema: { type: 'string' },
+};
+
 const securitySchemes = {
   token: { type: 'http', scheme: 'bearer', description: 'The token of a gateway, if it has one' },
   tokenHeader: {
@@ -176,7 +184,7 @@ function describeOperation(path: string, operation: Operation = {}): object {
   };
   return {
     ...operation,
-    parameters: [...describedParameters, target],
+    parameters: [...describedParameters, target, ...(method === 'POST' ? [idempotencyKey] : [])],
     ...(method === 'POST' && query !== undefined && { requestBody }),
     responses: described,
   };

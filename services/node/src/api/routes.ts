@@ -13,9 +13,9 @@ import {
 } from '@starling/contract';
 import { addStreamRoute, type HttpApp, readerKeyOf } from '@starling/http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { senderOf } from './client-identity.js';
 import { jsonBody } from './json-body.js';
 import type { Streams } from './streams.js';
+import type { WriteOperation, Writes } from './writes.js';
 
 type Handler = (request: FastifyRequest) => object | Promise<object>;
 
@@ -26,13 +26,14 @@ export interface Audience {
   readonly streams: () => Streams;
 }
 
-export function addRoutes(httpApp: HttpApp, audienceOf: (request: FastifyRequest) => Audience): void {
+export function addRoutes(httpApp: HttpApp, writes: Writes, audienceOf: (request: FastifyRequest) => Audience): void {
   const { app } = httpApp;
   const routes = Object.entries<ApiRoute>(apiRoutes);
   for (const [operationId, route] of routes)
     addRoute(app, operationId, route, async (request) => {
       const handler = audienceOf(request).handlers[operationId as keyof RouteHandlers] as Handler | undefined;
-      if (route.method === 'POST') Object.assign(request, senderOf(request));
+      if (route.method === 'POST')
+        return writes.carryOut(operationId as WriteOperation, request, handler ?? rejectUnserved);
       if (route === apiRoutes.getSeries || route === apiRoutes.listSeries)
         Object.assign(request, { reader: readerKeyOf(request) });
       return (handler ?? rejectUnserved)(request);

@@ -99,7 +99,7 @@ async function createNetwork(size: number, maySign = () => true) {
 
 it('every node has an entry at once, three repeat it, and its author stops', async () => {
   const network = await createNetwork(30);
-  expect(await network.at(20).replica.put(note('a'), signer)).toBeNull();
+  expect(network.at(20).replica.put(note('a'), signer)).toBeNull();
   expect(network.keysAt(29)).toEqual(['a']);
   await rounds(10);
   expect(network.publishers()).toEqual([0, 1, 2]);
@@ -109,7 +109,7 @@ it('every node has an entry at once, three repeat it, and its author stops', asy
 
 it('an entry reaches a newcomer after its author and all repeaters are gone', async () => {
   const network = await createNetwork(10);
-  await network.at(9).replica.put(note('a'), signer);
+  network.at(9).replica.put(note('a'), signer);
   await rounds(2);
   await network.stop(0, 1, 2, 9);
   await network.start(50);
@@ -120,7 +120,7 @@ it('an entry reaches a newcomer after its author and all repeaters are gone', as
 it('an entry survives a restart of all on the disk of one node, which has it before it hears from others', async () => {
   const network = await createNetwork(0);
   await network.start(99);
-  await network.at(99).replica.put(note('a'), signer);
+  network.at(99).replica.put(note('a'), signer);
   await network.stop(99);
   for (const index of [0, 1, 2, 3, 4, 99]) await network.start(index);
   expect([network.keysAt(99), network.keysAt(4)]).toEqual([['a'], []]);
@@ -131,7 +131,7 @@ it('an entry survives a restart of all on the disk of one node, which has it bef
 it('nodes with the lowest ids that lack the kind do not keep others from repeating', async () => {
   const network = await createNetwork(0);
   for (let i = 0; i < 12; i++) await network.start(i, i < 5);
-  await network.at(11).replica.put(note('a'), signer);
+  network.at(11).replica.put(note('a'), signer);
   await rounds(8);
   expect(network.publishers()).toEqual([5, 6, 7]);
 });
@@ -139,7 +139,7 @@ it('nodes with the lowest ids that lack the kind do not keep others from repeati
 it('nodes step in for missing repeaters in rounds that double in size', async () => {
   const network = await createNetwork(0);
   for (let i = 0; i < 40; i++) await network.start(i, i < 12);
-  await network.at(39).replica.put(note('a'), signer);
+  network.at(39).replica.put(note('a'), signer);
   await rounds(4);
   expect(network.publishers()).toEqual([39]);
   await rounds(1);
@@ -148,14 +148,14 @@ it('nodes step in for missing repeaters in rounds that double in size', async ()
 
 it('an expired entry is reported as a change, and nobody publishes it', async () => {
   const network = await createNetwork(4);
-  await network.at(3).replica.put({ ...note('a'), expiresAtMs: time.now().wallMs + 3 * repeatRoundMs }, signer);
+  network.at(3).replica.put({ ...note('a'), expiresAtMs: time.now().wallMs + 3 * repeatRoundMs }, signer);
   await rounds(4);
   expect([network.keysAt(0), network.publishers(), network.at(0).changes]).toEqual([[], [], 2]);
 });
 
 it('an entry of a signer who is not allowed is neither stored nor published', async () => {
   const network = await createNetwork(2, () => false);
-  expect(await network.at(0).replica.put(note('a'), signer)).toBe('signer-not-allowed');
+  expect(network.at(0).replica.put(note('a'), signer)).toBe('signer-not-allowed');
   await rounds(2);
   expect([network.keysAt(0), network.everPublished.size]).toEqual([[], 0]);
 });
@@ -165,13 +165,13 @@ it.each([
   ['behind', -48 * hourMs, ['a']],
 ])('an entry outlasts a restart and another change while all clocks are %s', async (_, errorMs, meanwhile) => {
   const network = await createNetwork(1);
-  await network.at(0).replica.put(note('a'), signer);
+  network.at(0).replica.put(note('a'), signer);
   clockErrorMs = errorMs;
   await rounds(2);
   await network.stop(0);
   await network.start(0);
   expect(network.keysAt(0)).toEqual(meanwhile);
-  await network.at(0).replica.put({ ...note('b'), expiresAtMs: time.now().wallMs + errorMs + 1_000 }, signer);
+  network.at(0).replica.put({ ...note('b'), expiresAtMs: time.now().wallMs + errorMs + 1_000 }, signer);
   await rounds(2);
   clockErrorMs = 0;
   await rounds(2);
@@ -180,7 +180,7 @@ it.each([
 
 it('an entry that has run its time does not return when the clock falls behind', async () => {
   const network = await createNetwork(1);
-  await network.at(0).replica.put({ ...note('a'), expiresAtMs: time.now().wallMs + repeatRoundMs }, signer);
+  network.at(0).replica.put({ ...note('a'), expiresAtMs: time.now().wallMs + repeatRoundMs }, signer);
   await rounds(3);
   clockErrorMs = -60_000;
   await rounds(2);
@@ -190,7 +190,7 @@ it('an entry that has run its time does not return when the clock falls behind',
 it('an entry that was signed while the clock was ahead lasts no longer than it was meant to', async () => {
   const network = await createNetwork(1);
   clockErrorMs = 48 * hourMs;
-  await network.at(0).replica.put({ ...note('a'), expiresAtMs: time.now().wallMs + clockErrorMs + 20_000 }, signer);
+  network.at(0).replica.put({ ...note('a'), expiresAtMs: time.now().wallMs + clockErrorMs + 20_000 }, signer);
   clockErrorMs = 0;
   await rounds(2);
   expect(network.keysAt(0)).toEqual(['a']);
@@ -201,11 +201,11 @@ it('an entry that was signed while the clock was ahead lasts no longer than it w
 it('an entry that a full list displaces is named, also after a restart, until the entry would have ended', async () => {
   const network = await createNetwork(2);
   await network.stop(1);
-  for (const key of ['w', 'x', 'y', 'z']) expect(await network.at(0).replica.put(note(key), signer)).toBeNull();
+  for (const key of ['w', 'x', 'y', 'z']) expect(network.at(0).replica.put(note(key), signer)).toBeNull();
   expect(network.at(0).lapses.size).toBe(0);
   await network.stop(0);
   await network.start(1);
-  await network.at(1).replica.put(note('a'), signer);
+  network.at(1).replica.put(note('a'), signer);
   await network.start(0);
   await rounds(2);
   await network.stop(0);

@@ -10,8 +10,8 @@ import { type ReplicaOptions, replicate } from './node.js';
 
 export interface OperatorEntry {
   entries(): readonly ReplicatedEntry[];
-  /** Resolves to null, or to the reason why this node rejects the entry. */
-  add(entry: ReplicatedEntry): Promise<string | null>;
+  /** Returns null, or the reason why this node rejects the entry. */
+  add(entry: ReplicatedEntry): string | null;
   /** Returns the fields that the answers of the API have in common. */
   describe(): Pick<SeedsResponse, 'asOf' | 'entries' | 'tooOld'>;
 }
@@ -37,8 +37,8 @@ export async function replicateOperatorEntry(
   });
   return {
     entries: () => replica.entries(),
-    add: async (entry) => {
-      const rejection = await replica.add(entry);
+    add: (entry) => {
+      const rejection = replica.add(entry);
       return rejection === null ? null : (rejectionTexts[rejection] ?? rejection);
     },
     describe: () => ({

@@ -101,6 +101,8 @@ export interface FindingsReader {
   recent(): readonly Finding[];
   /** The problems that absent nodes had last. They are not among the current findings. */
   lastKnown(): readonly Finding[];
+  /** Resolves when `recent` shows all that people have written so far. Absent if no write changes the findings. */
+  refresh?(pause: () => Promise<void>): Promise<void>;
 }
 
 export type NodeProof = Pick<RecordResponse, 'bundles' | 'credential' | 'equivocation'>;

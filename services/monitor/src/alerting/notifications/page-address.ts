@@ -37,8 +37,8 @@ export async function learnPageAddress(
     url: () => choosePageUrl(context.settings.notifyPageUrl, addressIn(replica.entries())),
     handlers: {
       getPage: describe,
-      replacePage: async ({ query }) => {
-        const reason = await replica.add(parseEntry(query.entry));
+      replacePage: ({ query }) => {
+        const reason = replica.add(parseEntry(query.entry));
         if (reason === null) return describe();
         throw new ProblemError('page-rejected', `${context.self.name} rejects the address: ${reason}.`);
       },

@@ -43,11 +43,11 @@ export class Acknowledgements {
   #disturbance: { readonly errorMs: number; readonly atMs: number };
   readonly #context: Context;
   readonly #entries: () => readonly ReplicatedEntry[];
-  readonly #put: (draft: EntryDraft) => Promise<void>;
+  readonly #put: (draft: EntryDraft) => void;
   /** When this node first saw each acknowledgement, by its key and its stated time. */
   #seenAtMs: ReadonlyMap<string, number> = new Map();
 
-  constructor(context: Context, entries: () => readonly ReplicatedEntry[], put: (draft: EntryDraft) => Promise<void>) {
+  constructor(context: Context, entries: () => readonly ReplicatedEntry[], put: (draft: EntryDraft) => void) {
     this.#context = context;
     this.#disturbance = { errorMs: 0, atMs: context.clock.now().monotonicMs };
     this.#entries = entries;
@@ -83,11 +83,7 @@ export class Acknowledgements {
     return findings.map((finding) => marked.get(finding) ?? finding);
   }
 
-  readonly acknowledge: RouteHandlers['acknowledge'] = async ({
-    query: { name = '', comment = '' },
-    client,
-    person,
-  }) => {
+  readonly acknowledge: RouteHandlers['acknowledge'] = ({ query: { name = '', comment = '' }, client, person }) => {
     const { self, network, findings, log } = this.#context;
     if (Buffer.byteLength(comment) > maxSilenceTextBytes)
       throw new ProblemError('malformed-request', `The comment is longer than ${maxSilenceTextBytes} bytes.`);
@@ -102,27 +98,27 @@ export class Acknowledgements {
         client,
         person,
       };
-      await this.#put({ key: entryKeyOf(cause), expiresAtMs: atMs + lifetimeMs, value: encodeAcknowledgement(value) });
+      this.#put({ key: entryKeyOf(cause), expiresAtMs: atMs + lifetimeMs, value: encodeAcknowledgement(value) });
       log.info({ finding: cause.key, comment, client: client?.name, person }, 'Incident acknowledged');
     }
     const keys = new Set(incidents.map(({ cause }) => cause.key));
     return { asOf: network.asOf(), causes: this.attach(findings()).filter(({ key }) => keys.has(key)) };
   };
 
-  readonly withdraw: RouteHandlers['withdrawAcknowledgement'] = async ({ query: { name = '' }, client, person }) => {
+  readonly withdraw: RouteHandlers['withdrawAcknowledgement'] = ({ query: { name = '' }, client, person }) => {
     const { network, log } = this.#context;
     const causes = this.#incidentsNamed(name).flatMap(({ cause }) => (cause.acknowledged === undefined ? [] : cause));
     if (causes.length === 0) throw new ProblemError('unknown-incident', `Nobody has acknowledged "${name}".`);
     const expiresAtMs = this.#networkTimeMs + lifetimeMs;
     for (const cause of causes) {
-      await this.#put({ key: entryKeyOf(cause), expiresAtMs, value: encodeSilence(null) });
+      this.#put({ key: entryKeyOf(cause), expiresAtMs, value: encodeSilence(null) });
       log.info({ finding: cause.key, client: client?.name, person }, 'Acknowledgement withdrawn');
     }
     return { asOf: network.asOf(), causes: causes.map(({ acknowledged: _, ...cause }) => cause) };
   };
 
   /** Renews or cancels the acknowledgements that this node has signed. */
-  async maintain(): Promise<void> {
+  maintain(): void {
     const { self, network, problems, findings } = this.#context;
     const own = this.#current().filter(({ entry }) => entry.signer === self.id);
     if (this.#isSettling() || own.length === 0 || network.asOf().catchingUpSince !== undefined) return;
@@ -138,9 +134,9 @@ export class Acknowledgements {
       // An incident that has improved is acknowledged only as a warning, so that a relapse is told.
       const hasImproved = value.isCritical && warnings.has(key);
       const next = hasImproved ? encodeAcknowledgement({ ...value, isCritical: false }) : entry.value;
-      if (!open.has(key)) await this.#put({ key, expiresAtMs, value: encodeSilence(null) });
+      if (!open.has(key)) this.#put({ key, expiresAtMs, value: encodeSilence(null) });
       else if (hasImproved || (expiresAtMs ?? 0) - nowMs < lifetimeMs / 2)
-        await this.#put({ key, expiresAtMs: nowMs + lifetimeMs, value: next });
+        this.#put({ key, expiresAtMs: nowMs + lifetimeMs, value: next });
     }
   }
 

@@ -17,16 +17,19 @@ const watchedMs = 3 * 60_000;
 export function watchForClockJump(
   { clock, scheduler, log }: Pick<FeatureContext, 'clock' | 'scheduler' | 'log'>,
   hasEnded: () => boolean,
-  onJump: (jumpMs: number) => Promise<unknown>,
+  onJump: (jumpMs: number) => unknown,
 ): void {
   if ((clock.errorMs?.() ?? 0) <= 0) return;
   const start = clock.now();
-  const task = scheduler.every(checkIntervalMs, async () => {
+  const task = scheduler.every(checkIntervalMs, () => {
     const { wallMs, monotonicMs } = clock.now();
     const elapsedMs = monotonicMs - start.monotonicMs;
     const jumpMs = Math.round(wallMs - start.wallMs - elapsedMs);
     if (jumpMs >= minJumpMs || hasEnded() || elapsedMs > watchedMs) task.cancel();
-    if (jumpMs >= minJumpMs)
-      await onJump(jumpMs).catch((error: unknown) => log.warn({ err: error }, 'A silence could not follow the clocks'));
+    try {
+      if (jumpMs >= minJumpMs) onJump(jumpMs);
+    } catch (error) {
+      log.warn({ err: error }, 'A silence could not follow the clocks');
+    }
   });
 }

@@ -323,3 +323,22 @@ describe('another node', () => {
     await expect(node.cancel(silences[0]?.id)).rejects.toThrow(/There is no silence/);
   });
 });
+
+it('200 cancelled silences leave room, and a node that has missed a cancellation does not bring its silence back', async () => {
+  const [node, absent] = [await start(), await start()];
+  const add = async (): Promise<string | undefined> => (await node.add({ node: 'web-1' })).silences[0]?.id;
+  const first = await add();
+  absent.receive(node.id, node.published());
+  const outdated = node.published();
+  await node.cancel(first);
+  for (let count = 0; count < 200; count++) {
+    node.now.wallMs += 1_000;
+    await node.cancel(await add());
+  }
+  expect(node.published().map(({ key }) => key)).not.toContain(first);
+  expect(absent.muted()).toContain('web/missing');
+  node.receive(absent.id, outdated);
+  absent.now.wallMs = node.now.wallMs;
+  absent.receive(node.id, node.published());
+  expect([node.muted(), absent.muted()]).toEqual([[], []]);
+});

@@ -32,6 +32,7 @@ import { MuteAnnouncements, SilenceAnnouncements } from './announcements.js';
 import { watchForClockJump } from './clock-jumps.js';
 import { attachSilences, endlessSilencesOf, openWindowsOf, silencesOf } from './findings.js';
 import { withCurrentRules } from './former-rules.js';
+import { OwnCancellations } from './own-cancellations.js';
 import { describeEntry, encodeSilence, silencesKind } from './record.js';
 import { readSilenceRequest } from './request.js';
 import { checkRuleName } from './rule-names.js';
@@ -52,7 +53,16 @@ export const silencesFeature: Feature<typeof settings, OwnNeeds> = {
   settings,
   start: async (ownContext) => {
     const context = { ...ownContext, clock: majorityClockOf(ownContext.clock) };
-    const replica = await replicateMemberEntries(context, silencesKind, { describeDisplaced: describeEntry });
+    const cancellations = new OwnCancellations(context.self.id);
+    const replica: Replica = await replicateMemberEntries(context, silencesKind, {
+      describeDisplaced: describeEntry,
+      onChange: (entries) => {
+        // Each new cancellation calls this function again, which then finds the next returned entry.
+        const [draft] = cancellations.missingIn(entries);
+        if (draft !== undefined) replica.put(draft, context.self);
+      },
+    });
+    cancellations.missingIn(replica.entries());
     const { clock, scheduler, policy } = context;
     const begun = (): Silence[] => silencesOf(replica.entries(), context.isRevoked, clock.now().wallMs);
     // Acknowledgements correct the clock themselves, because the starts of findings are by this machine's clock.
@@ -98,10 +108,10 @@ function startAnnouncements({ clock, network, policy, scheduler }: Context, begu
   };
 }
 
-async function put({ self }: Context, replica: Replica, draft: EntryDraft): Promise<void> {
-  const rejection = await replica.put(draft, self);
+function put({ self }: Context, replica: Replica, draft: EntryDraft): void {
+  const rejection = replica.put(draft, self);
   if (rejection === null) return;
-  const advice = 'Cancelled ones count until their end. Use one silence for a label instead of many for nodes.';
+  const advice = 'Cancel some, and use one silence for a label instead of many for nodes.';
   const detail =
     rejection === 'full'
       ? `There are too many silences and acknowledgements. ${advice}`
@@ -127,13 +137,19 @@ function silenceHandlers(context: Context, replica: Replica): Partial<RouteHandl
   const current = (): Silence[] => silencesOf(replica.entries(), context.isRevoked);
   return {
     listSilences: () => answer(current()),
-    addSilence: async ({ query, client, person }) => {
-      const key = randomBytes(4).toString('hex');
-      const sign = async (requestedAtMs: number): Promise<string | null> => {
+    addSilence: ({ query, client, person, writeId: key = randomBytes(4).toString('hex') }) => {
+      const added = (): Silence[] => current().filter(({ id }) => id === key);
+      if (added().length > 0) return answer(added());
+      if (replica.entries().some((entry) => entry.key === key))
+        throw new ProblemError(
+          'silence-rejected',
+          `This request has added the silence ${key}, which has since been cancelled.`,
+        );
+      const sign = (requestedAtMs: number): string | null => {
         const { durationMs, ...value } = readSilenceRequest(query, network.statuses(), requestedAtMs);
         const doubt = checkRuleName(value.rule, knownRuleNames(context));
         const expiresAtMs = Math.floor((value.startMs ?? requestedAtMs) + durationMs);
-        await put(context, replica, {
+        put(context, replica, {
           key,
           expiresAtMs,
           value: encodeSilence({ ...value, by: self.name, client, person }),
@@ -144,9 +160,8 @@ function silenceHandlers(context: Context, replica: Replica): Partial<RouteHandl
         );
         return doubt;
       };
-      const added = (): Silence[] => current().filter(({ id }) => id === key);
       const { wallMs } = clock.now();
-      const doubt = await sign(wallMs);
+      const doubt = sign(wallMs);
       watchForClockJump(
         context,
         () => added().length === 0,
@@ -154,11 +169,11 @@ function silenceHandlers(context: Context, replica: Replica): Partial<RouteHandl
       );
       return { ...answer(added()), ...(doubt !== null && { doubt }) };
     },
-    cancelSilence: async ({ params: { id }, client, person }) => {
+    cancelSilence: ({ params: { id }, client, person }) => {
       const silence = current().find((one) => one.id === id);
       if (silence === undefined)
         throw new ProblemError('unknown-silence', `There is no silence ${id}. It may have ended.`);
-      await put(context, replica, { key: id, expiresAtMs: Date.parse(silence.until), value: encodeSilence(null) });
+      put(context, replica, { key: id, expiresAtMs: Date.parse(silence.until), value: encodeSilence(null) });
       log.info({ silence: id, client: client?.name, person }, 'Silence cancelled');
       return answer([silence]);
     },

@@ -8,6 +8,8 @@ export const maxSilenceMs = 7 * 86_400_000;
 /** Maximum size of each text in a silence, in bytes of UTF-8. */
 export const maxSilenceTextBytes = 256;
 
+const states = { cancelled: 0, active: 1, scheduled: 2, acknowledgement: 3 } as const;
+
 export const silencesKind = replicatedKind({
   name: 'silences',
   number: 23,
@@ -16,6 +18,7 @@ export const silencesKind = replicatedKind({
   summary: 'Silences, which mute notifications. Any node may repeat those of others.',
   maxLifetimeMs: maxSilenceMs,
   isSharedFairly: true,
+  isCancellation: ({ value }) => value[0] === states.cancelled,
 });
 
 /**
@@ -49,7 +52,6 @@ export interface Acknowledgement extends Pick<SilenceValue, 'by' | 'client' | 'p
 }
 
 const keyIdBytes = 16;
-const states = { cancelled: 0, active: 1, scheduled: 2, acknowledgement: 3 } as const;
 
 /** Encodes a silence, or a cancellation if `value` is null. */
 export function encodeSilence(value: SilenceValue | null): Uint8Array {

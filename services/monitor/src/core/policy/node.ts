@@ -27,6 +27,7 @@ import { watchFile } from '../feature/watch-file.js';
 import { DoubtWatcher, policyFindings } from './findings.js';
 import { followFormerSelf } from './former-self.js';
 import { currentLosses, lossFindings, lostEditsOf } from './losses.js';
+import { openLastGoodFile } from './last-good-file.js';
 import { OwnPolicy } from './own-policy.js';
 import { maxPolicyBytes, policyVersionOf, unpackPolicy } from './packing.js';
 import { type Loss, policyEntryKey, policyKind, type PolicyStatus, policyStatusKind } from './record.js';
@@ -85,11 +86,15 @@ export const policyFeature: Provider<typeof settings, unknown, Needs<'policy' | 
   async start(context) {
     const { guard } = context;
     const { policy: path, operatorKeys, checks: runsChecks } = context.settings;
-    const own = new OwnPolicy(context, {
-      watchesFile: path !== null,
-      runsChecks,
-      ...(requestsPublicSites(context.settings) && { requestsPublicSites: true }),
-    });
+    const own = new OwnPolicy(
+      context,
+      {
+        watchesFile: path !== null,
+        runsChecks,
+        ...(requestsPublicSites(context.settings) && { requestsPublicSites: true }),
+      },
+      path === null ? undefined : await openLastGoodFile(context),
+    );
     let applying: Promise<void> = Promise.resolve();
     let lostEdits: readonly Loss[] = [];
     const lapses = new Map<string, Lapse>();
@@ -140,7 +145,7 @@ export const policyFeature: Provider<typeof settings, unknown, Needs<'policy' | 
       hasCrossed,
       expectsNoEntry: operatorKeys.length === 0,
     });
-    await addFirstPolicy(context, replica);
+    addFirstPolicy(context, replica);
     await applyEntry(replica);
     const doubts = new DoubtWatcher();
     return {
@@ -153,7 +158,7 @@ export const policyFeature: Provider<typeof settings, unknown, Needs<'policy' | 
       handlers: {
         getPolicy: () => describePolicy(context, own, replica),
         applyPolicy: async ({ query }) => {
-          await addEntry(context, own, replica, query);
+          addEntry(context, own, replica, query);
           await applying;
           return describePolicy(context, own, replica);
         },
@@ -169,10 +174,10 @@ function signedPolicyOf(replica: Replica): ReplicatedEntry | undefined {
 }
 
 /** The setting stays for years, so it counts only on a node that has stored no policy. */
-async function addFirstPolicy({ settings: { firstPolicy }, log }: Context, replica: Replica): Promise<void> {
+function addFirstPolicy({ settings: { firstPolicy }, log }: Context, replica: Replica): void {
   if (firstPolicy === null || signedPolicyOf(replica) !== undefined) return;
   const entry = decodePolicyEntry(firstPolicy);
-  const rejection = entry === undefined ? 'bad-signature' : await replica.add(entry);
+  const rejection = entry === undefined ? 'bad-signature' : replica.add(entry);
   if (rejection !== null) log.warn(`STARLING_FIRST_POLICY is ignored: ${rejectionTexts[rejection] ?? rejection}`);
 }
 
@@ -188,12 +193,12 @@ function policyEntryIn(entries: readonly ReplicatedEntry[]): ReplicatedEntry | u
  * Validates a signed policy from `starling apply`, stores it and publishes it.
  * @throws ProblemError if the policy is rejected
  */
-async function addEntry(
+function addEntry(
   { self }: Context,
   own: OwnPolicy,
   replica: Replica,
   query: { readonly entry?: string; readonly replaces?: string },
-): Promise<void> {
+): void {
   const entry = decodePolicyEntry(query.entry ?? '');
   if (entry === undefined || unpackPolicy(entry.value) === null)
     throw new ProblemError('malformed-request', 'The parameter "entry" needs a signed policy. Use starling apply.');
@@ -203,7 +208,7 @@ async function addEntry(
   if (source === 'file') throw reject('it takes its policy from the file in STARLING_POLICY. Change that file');
   if (query.replaces !== undefined && query.replaces !== received)
     throw reject('somebody else has just applied another policy. Run the command again to see the difference');
-  const rejection = await replica.add(entry);
+  const rejection = replica.add(entry);
   if (rejection !== null) throw reject(rejectionTexts[rejection] ?? rejection);
 }
 

@@ -6,6 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Result } from '@starling/gossip/format';
 import type { FeatureContext } from '../feature/feature.js';
 import { zoneRulesDigestOf } from '../../platform/time-zones.js';
+import type { LastGoodFile } from './last-good-file.js';
 import { policyVersionOf } from './packing.js';
 import { hasContent, type Policy, type PolicyInForce, policySections, readPolicy, ruleSetFor } from './policy.js';
 import { type Loss, type PolicyStatus, policyStatusKind } from './record.js';
@@ -34,13 +35,19 @@ const lapsedSections: Partial<Policy> = {
 export class OwnPolicy {
   readonly #context: Pick<FeatureContext, 'self' | 'publish' | 'log' | 'clock'>;
   readonly #abilities: Abilities;
+  readonly #lastGoodFile: LastGoodFile | undefined;
   readonly #received: Record<Source, Received> = { signed: nothingReceived, file: nothingReceived };
   #inForce: { readonly policy: Policy; readonly labels: object; readonly result: PolicyInForce } | null = null;
   #published: PolicyStatus | null = null;
   #losses: readonly Loss[] = [];
   #reading: Promise<unknown> = Promise.resolve();
 
-  constructor(context: Pick<FeatureContext, 'self' | 'publish' | 'log' | 'clock'>, abilities: Abilities) {
+  constructor(
+    context: Pick<FeatureContext, 'self' | 'publish' | 'log' | 'clock'>,
+    abilities: Abilities,
+    lastGoodFile?: LastGoodFile,
+  ) {
+    this.#lastGoodFile = lastGoodFile;
     this.#context = context;
     this.#abilities = abilities;
     // Other nodes must learn of this consent even in a network without a policy.
@@ -107,7 +114,9 @@ export class OwnPolicy {
   async #apply(source: Source, content: Result<string>, isLapsed: boolean): Promise<void> {
     const read = content.ok ? await readPolicy(content.value) : content;
     const error = read.ok ? read.value.errors.join('; ') : read.reason;
-    const previous = this.#received[source].policy;
+    const lastGood = source === 'file' ? this.#lastGoodFile : undefined;
+    if (read.ok && error === '') lastGood?.store(read.value);
+    const previous = this.#received[source].policy ?? (error === '' ? null : await lastGood?.load()) ?? null;
     // A policy may contain invalid rules or checks. A local file with such errors is used only if there is no earlier
     // policy to fall back on. A policy from `starling apply` is always used, and its invalid items are skipped. That
     // policy was validated before it was signed, so these items must need a newer release.

@@ -33,7 +33,7 @@ export function expectationHandlers(context: FeatureContext, requests: RetireReq
       const chosen = choose(node.name, network.record(expectationsKind, node.id)?.expectations ?? [], what);
       const ids = chosen.map(expectationId);
       const subjects = ids.map((id) => retireSubject(node.id, id));
-      if (!requests.add(subjects, node.state === 'alive', clock.now().monotonicMs))
+      if (!requests.add(subjects, node.state === 'alive', clock.now().wallMs))
         throw new ProblemError(
           'retirement-rejected',
           `A node carries at most ${retireRequestLimits.count} requests. Try again in five minutes, or ask another node with --from.`,

@@ -236,14 +236,24 @@ it('a request to retire something unknown or ambiguous is rejected with the choi
   expect(() => choose('web-1', expectations, 'port')).toThrow('web-1 has several expectations of the kind port');
 });
 
-it('a request for an absent node outlasts the others, and a full record rejects further requests', () => {
+it('a request for an absent node outlasts the others and a restart, and a full record rejects further requests', () => {
   let published: readonly { readonly subject: string }[] = [];
-  const requests = new RetireRequests((current) => (published = current));
+  let saved: ConstructorParameters<typeof RetireRequests>[0]['loaded'] = null;
+  const start = (nowMs: number): RetireRequests =>
+    new RetireRequests(
+      { loaded: saved, track: (current) => (saved = current()), save: () => Promise.resolve() },
+      nowMs,
+      (current) => (published = current),
+    );
+  const requests = start(0);
   const subjects = Array.from({ length: 49 }, (_, port) => retireSubject('a', `port:${port}`));
   expect(requests.add(subjects.slice(0, 1), false, 0)).toBe(true);
   expect(requests.add(subjects.slice(1), true, 0)).toBe(false);
   expect(requests.add(subjects.slice(2), true, 0)).toBe(true);
   requests.dropExpired(3_600_000);
+  expect(published.map(({ subject }) => subject)).toEqual(subjects.slice(0, 1));
+  published = [];
+  start(3_600_000);
   expect(published.map(({ subject }) => subject)).toEqual(subjects.slice(0, 1));
 });
 

@@ -43,7 +43,7 @@ import {
 } from './record.js';
 import { resolverFindings, resolverHealthKind } from './resolver-health.js';
 import { ResolverObserver } from './resolvers.js';
-import { RetireRequests, retireSubject } from './retire-requests.js';
+import { RetireRequests, retireRequestsFile, retireSubject } from './retire-requests.js';
 import { withServiceFacts } from './service-facts.js';
 import { expectationsFile, type StoredExpectations } from './stored.js';
 import { derived } from '@starling/telemetry/records/derived';
@@ -72,10 +72,14 @@ export const expectationsFeature: Feature<typeof settings, OwnNeeds> = {
     );
     const kinds = observedKinds(context);
     const own = kinds.length === 0 ? null : new OwnExpectations(context, kinds, await context.state(expectationsFile));
-    const requests = new RetireRequests((current, isUrgent) => {
-      context.publish(retireRequestsKind, current, { isUrgent });
-      own?.retire(current);
-    });
+    const requests = new RetireRequests(
+      await context.state(retireRequestsFile),
+      context.clock.now().wallMs,
+      (current, isUrgent) => {
+        context.publish(retireRequestsKind, current, { isUrgent });
+        own?.retire(current);
+      },
+    );
     context.network.onRecord(retireRequestsKind, (_node, received) => context.guard(() => own?.retire(received)));
     context.network.onRecord(resolverHealthKind, (_node, { quality }) => {
       if (quality.unreliable !== null && context.network.nodeCount() <= maxJoiningNodes) own?.resolvers.suspect();
@@ -96,7 +100,7 @@ export const expectationsFeature: Feature<typeof settings, OwnNeeds> = {
       onReadings: (readings, isComplete) => {
         if (own !== null) own.resolvers.ownDelay.isOverloaded = isOverloaded(readings);
         if (!isComplete) return;
-        requests.dropExpired(context.clock.now().monotonicMs);
+        requests.dropExpired(context.clock.now().wallMs);
         for (const obstacle of coreObstacles(readings)) noteBlindSpot(context, ...obstacle);
       },
       readings: () => own?.monitor.readings(context.clock.now().monotonicMs) ?? [],

@@ -3,6 +3,8 @@
  * or mount, and reaches that node by gossip.
  */
 import { createHash, randomBytes } from 'node:crypto';
+import type { Schema } from '@starling/contract';
+import { type State, type StateDeclaration, stored } from '@starling/runtime';
 import { type RetireRequest, retireRequestLimits } from './record.js';
 
 /**
@@ -16,19 +18,49 @@ export function retireSubject(node: string, expectationId: string): string {
   return hash.slice(0, 2 * retireRequestLimits.subjectBytes);
 }
 
+interface StoredRequests {
+  /** `untilMs` is a Unix time. */
+  readonly requests: readonly (RetireRequest & { readonly untilMs: number })[];
+}
+
+const hexOf = (bytes: number): Schema => ({ type: 'string', pattern: `^[0-9a-f]{${2 * bytes}}$` });
+
+export const retireRequestsFile: StateDeclaration<StoredRequests> = {
+  name: 'retire-requests.json',
+  maxBytes: 65_536,
+  content: 'list of requests to retire expectations',
+  schema: stored.object({
+    requests: stored.list(
+      stored.object({
+        subject: hexOf(retireRequestLimits.subjectBytes),
+        nonce: hexOf(retireRequestLimits.nonceBytes),
+        untilMs: stored.number,
+      }),
+    ),
+  }),
+};
+
 export class RetireRequests {
   readonly #publish: (requests: readonly RetireRequest[], isUrgent: boolean) => void;
-  #requests: readonly (RetireRequest & { readonly untilMs: number })[] = [];
+  readonly #state: State<StoredRequests>;
+  #requests: StoredRequests['requests'];
 
-  constructor(publish: (requests: readonly RetireRequest[], isUrgent: boolean) => void) {
+  constructor(
+    state: State<StoredRequests>,
+    nowMs: number,
+    publish: (requests: readonly RetireRequest[], isUrgent: boolean) => void,
+  ) {
+    this.#state = state;
     this.#publish = publish;
+    this.#requests = state.loaded?.requests.filter(({ untilMs }) => untilMs > nowMs) ?? [];
+    if (this.#requests.length > 0) publish(this.#requests, false);
   }
 
   /** Publishes requests to stop expecting ports or mounts. Returns false, and adds nothing, if too many are pending. */
   add(subjects: readonly string[], isNodeAlive: boolean, nowMs: number): boolean {
     const untilMs = nowMs + (isNodeAlive ? lifetimesMs.alive : lifetimesMs.absent);
     const requests = [
-      ...this.#requests.filter(({ subject }) => !subjects.includes(subject)),
+      ...this.#requests.filter((request) => request.untilMs > nowMs && !subjects.includes(request.subject)),
       ...subjects.map((subject) => ({
         subject,
         nonce: randomBytes(retireRequestLimits.nonceBytes).toString('hex'),
@@ -38,6 +70,8 @@ export class RetireRequests {
     if (requests.length > retireRequestLimits.count) return false;
     this.#requests = requests;
     this.#publish(requests, true);
+    this.#state.track(() => ({ requests }));
+    void this.#state.save();
     return true;
   }
 

@@ -5,8 +5,9 @@ import type { Needs } from '../../core/feature/needs.js';
 import { currentViewOf, type FinderView } from '../../core/findings/finder.js';
 import { findNode } from '@starling/telemetry/members/find-node';
 import { type PlacedChange, toListedChange } from './change-types.js';
+import { countDropped } from './dropped-changes.js';
 import { NetworkChanges, observedJournalOf } from './network-journal.js';
-import { type JournalEntry, makeChange, maxSubjectBytes } from './record.js';
+import { type JournalEntry, journalKind, makeChange, maxSubjectBytes } from './record.js';
 import { pastOfService } from './service-past.js';
 
 /** Maximum number of changes in one API response. The newest changes are kept. */
@@ -14,7 +15,7 @@ const maxListed = 5_000;
 
 export function changeHandlers(
   { network, self, clock, graph }: Needs<'network' | 'self' | 'clock' | 'graph'>,
-  addMark: (mark: JournalEntry) => Promise<void>,
+  addMark: (mark: JournalEntry, id?: number) => void,
 ): Pick<RouteHandlers, 'listChanges' | 'getServicePast' | 'addMark'> {
   const list = (from = '24h', node?: string): ChangesResponse => {
     const view = currentViewOf(network);
@@ -25,10 +26,14 @@ export function changeHandlers(
     const all = new NetworkChanges(view, start.value, Number.POSITIVE_INFINITY);
     const { changes, omitted } =
       only === undefined ? all.newest(maxListed) : { changes: [...all.get(null), ...all.get(only.id)], omitted: 0 };
-    const unknown = (only === undefined ? view.nodes : [only]).filter(
-      ({ id }) => observedJournalOf(view, id) === undefined,
+    const selected = only === undefined ? view.nodes : [only];
+    const unknown = selected.filter(({ id }) => observedJournalOf(view, id) === undefined);
+    const dropped = selected.reduce(
+      (sum, { id, clockOffsetSeconds = 0 }) =>
+        sum + countDropped(view.record(journalKind, id)?.dropped ?? [], start.value + 1_000 * clockOffsetSeconds),
+      0,
     );
-    return { ...answerOf(view, changes, omitted), withoutJournal: unknown.map(({ id }) => view.nameOf(id)) };
+    return { ...answerOf(view, changes, omitted + dropped), withoutJournal: unknown.map(({ id }) => view.nameOf(id)) };
   };
   return {
     listChanges: ({ query: { from, node } }) => list(from, node),
@@ -38,14 +43,30 @@ export function changeHandlers(
       const { asOf, changes } = list(from);
       return { asOf, ...pastOfService(subject, graph(), changes) };
     },
-    addMark: async ({ query: { text = '', node } }) => {
+    addMark: ({ query: { text = '', node }, writeId }) => {
       const view = currentViewOf(network);
       const machine = node === undefined ? undefined : findNode(view.nodes, node);
       const mark = makeChange('mark', clock.now().wallMs, readMarkText(text), machine?.name);
-      await addMark(mark);
-      return answerOf(view, [{ ...mark, node: machine?.id ?? null, signer: self.id }]);
+      const id = writeId === undefined ? undefined : Number.parseInt(writeId, 16);
+      const earlier = id === undefined ? undefined : earlierMark(view, id, mark);
+      if (earlier === undefined) addMark(mark, id);
+      return answerOf(view, [{ ...mark, signer: self.id, ...earlier, node: machine?.id ?? null }]);
     },
   };
+}
+
+/** Returns the mark that any node has taken for the request with this id. */
+function earlierMark(
+  { nodes, record }: FinderView,
+  id: number,
+  { subject }: JournalEntry,
+): Pick<PlacedChange, 'atMs' | 'signer'> | undefined {
+  const signer = nodes.find((node) => record(journalKind, node.id)?.markIds?.includes(id))?.id;
+  if (signer === undefined) return undefined;
+  const mark = record(journalKind, signer)
+    ?.changes.filter((change) => change.type === 'mark' && change.subject === subject)
+    .at(-1);
+  return mark && { atMs: mark.atMs, signer };
 }
 
 function answerOf({ asOf, nameOf }: FinderView, changes: readonly PlacedChange[], omitted = 0): ChangesResponse {

@@ -1,8 +1,16 @@
 /** Limits how often a node publishes its change journal, so that the total traffic stays bounded (PROTOCOL 4.19). */
 import { TokenBucket } from '@starling/gossip';
 import type { FeatureContext } from '../../core/feature/feature.js';
+import { withDropped } from './dropped-changes.js';
 import { fitChanges, withoutNames } from './journal.js';
-import { type JournalEntry, type JournalRecord, journalKind, maxChanges, maxJournalBytes } from './record.js';
+import {
+  type JournalEntry,
+  type JournalLedger,
+  type JournalRecord,
+  journalKind,
+  maxChanges,
+  maxJournalBytes,
+} from './record.js';
 
 /**
  * Traffic budget: the change journals of all machines together may cost each node this many bytes per second on
@@ -22,6 +30,7 @@ export interface JournalPublisherOptions extends Pick<FeatureContext, 'publish'>
   readonly showsNames: boolean;
   readonly nodeCount: () => number;
   readonly isPinned?: (change: JournalEntry) => boolean;
+  readonly ledger?: () => JournalLedger;
 }
 
 /**
@@ -55,10 +64,11 @@ export class JournalPublisher {
     if (changes === this.#published || (!header.isObserving && changes.length === 0)) return;
     if (timing === 'in-budget' && this.#budget.available(this.#budgetClockMs) <= 0) return;
     const maxCount = nodeCount() > maxNodesForWholeJournal ? maxChangesInLargeNetwork : maxChanges;
-    const journal = {
-      ...header,
-      changes: fitChanges(showsNames ? changes : changes.map(withoutNames), maxCount, isPinned),
-    };
+    let ledger = this.#options.ledger?.() ?? {};
+    const fitting = fitChanges(showsNames ? changes : changes.map(withoutNames), maxCount, isPinned, ({ atMs }) => {
+      ledger = { ...ledger, dropped: withDropped(ledger.dropped ?? [], atMs) };
+    });
+    const journal = { ...header, ...ledger, changes: fitting };
     this.#budget.spend(journalKind.encode(journal).length / maxJournalBytes, this.#budgetClockMs);
     this.#published = changes;
     publish(journalKind, journal, { isUrgent: timing === 'at-once' });

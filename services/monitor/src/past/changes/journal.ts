@@ -4,14 +4,23 @@
  */
 import { hourMs, packagesOf } from '@starling/contract';
 import { typeDefinitions } from './change-types.js';
+import { withDropped } from './dropped-changes.js';
 import { burstGapMs, isWithin } from './file-changes.js';
-import { type JournalEntry, type ChangeType, journalKind, maxChanges, maxJournalBytes } from './record.js';
+import {
+  type JournalEntry,
+  type JournalLedger,
+  type ChangeType,
+  journalKind,
+  maxChanges,
+  maxJournalBytes,
+  maxMarkIds,
+} from './record.js';
 
 /** The times at which each machine change has happened, oldest first, keyed by the change's type and subject. */
 export type Occurrences = Readonly<Record<string, readonly number[]>>;
 
-/** Bytes reserved in a journal record for its header fields, such as the kernel version. */
-const headerBytes = 140;
+/** Bytes reserved in a journal record for its header fields, such as the kernel version, and for its ledger. */
+const headerBytes = 220;
 const maxRememberedSubjects = 128;
 const maxRememberedTimes = 8;
 /** A change that happens this many times in an hour counts as routine, and is left out of the journal. */
@@ -62,8 +71,10 @@ export class MachineJournal {
   isPinned: (change: JournalEntry) => boolean = () => false;
   #changes: readonly JournalEntry[];
   readonly #occurrences: Map<string, readonly number[]>;
+  #ledger: JournalLedger;
 
-  constructor(changes: readonly JournalEntry[] = [], occurrences: Occurrences = {}) {
+  constructor(changes: readonly JournalEntry[] = [], occurrences: Occurrences = {}, ledger: JournalLedger = {}) {
+    this.#ledger = ledger;
     this.#changes = changes;
     this.#occurrences = new Map(Object.entries(occurrences));
   }
@@ -73,6 +84,17 @@ export class MachineJournal {
    */
   get changes(): readonly JournalEntry[] {
     return this.#changes;
+  }
+
+  get ledger(): JournalLedger {
+    return this.#ledger;
+  }
+
+  /** Adds a person's mark, and remembers the id of its request. */
+  addMark(mark: JournalEntry, id?: number): void {
+    const { markIds = [] } = this.#ledger;
+    if (id !== undefined) this.#ledger = { ...this.#ledger, markIds: [...markIds, id].slice(-maxMarkIds) };
+    this.add(mark);
   }
 
   get occurrences(): Occurrences {
@@ -109,6 +131,7 @@ export class MachineJournal {
       [...kept, change].sort((a, b) => a.atMs - b.atMs),
       maxChanges,
       this.isPinned,
+      ({ atMs }) => (this.#ledger = { ...this.#ledger, dropped: withDropped(this.#ledger.dropped ?? [], atMs) }),
     );
   }
 
@@ -205,6 +228,7 @@ export function fitChanges(
   changes: readonly JournalEntry[],
   maxCount: number,
   isPinned: (change: JournalEntry) => boolean = () => false,
+  onDropped?: (change: JournalEntry) => void,
 ): JournalEntry[] {
   let kept = [...changes];
   const bytes = (): number => journalKind.encode({ isObserving: true, kernel: '', system: '', changes: kept }).length;
@@ -218,9 +242,8 @@ export function fitChanges(
     const [oldest] = detailed;
     const losesDetails =
       oldest !== undefined && (!isRecent(oldest) || (least && isRecent(least) && detailed.length > minTransitions));
-    kept = losesDetails
-      ? kept.map((change) => (change === oldest ? withoutTransition(change) : change))
-      : kept.filter((_, index) => index !== (least === undefined ? 0 : kept.indexOf(least)));
+    if (losesDetails) kept = kept.map((change) => (change === oldest ? withoutTransition(change) : change));
+    else for (const change of kept.splice(least === undefined ? 0 : kept.indexOf(least), 1)) onDropped?.(change);
   }
   return kept;
 }

@@ -85,7 +85,13 @@ export const changesFeature: Feature<typeof settings, Needs<'policy' | 'rule' | 
           policy: context.policy()?.version ?? '',
         }),
       },
-      isObserving ? stored : { ...emptyObserverState, changes: stored.changes.filter(({ type }) => type === 'mark') },
+      isObserving
+        ? stored
+        : {
+            ...emptyObserverState,
+            ...(stored.ledger && { ledger: stored.ledger }),
+            changes: stored.changes.filter(({ type }) => type === 'mark'),
+          },
     );
     const isPinned = (change: JournalEntry): boolean =>
       change.transition !== undefined &&
@@ -93,6 +99,7 @@ export const changesFeature: Feature<typeof settings, Needs<'policy' | 'rule' | 
     observer.journal.isPinned = isPinned;
     const publisher = new JournalPublisher({
       isPinned,
+      ledger: () => observer.journal.ledger,
       header: isObserving ? { isObserving, kernel, system } : { isObserving, kernel: '', system: '' },
       showsNames: publishesNames(context.settings.consumers, machine),
       nodeCount: () => network.nodeCount(),
@@ -161,10 +168,10 @@ export const changesFeature: Feature<typeof settings, Needs<'policy' | 'rule' | 
     return {
       review: (findings, view, graph) => withPrecedingChanges(findings, view, graph, policyChanges.has, hasKnownStart),
       reviewStage: 'annotate',
-      handlers: changeHandlers(context, async (mark) => {
-        observer.journal.add(mark);
+      handlers: changeHandlers(context, (mark, id) => {
+        observer.journal.addMark(mark, id);
         publisher.update(observer.journal.changes, clock.now().monotonicMs, 'at-once');
-        await save();
+        void save();
       }),
       // When an alert begins to fire, look at once for recent changes on this machine, such as an upgrade. Other nodes
       // then receive the changes together with the alert, and can mention the changes in the notification.

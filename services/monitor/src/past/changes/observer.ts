@@ -6,11 +6,12 @@ import { MachineJournal, type Occurrences } from './journal.js';
 import { changesOfFacts, type MachineFacts } from './machine-facts.js';
 import { PackageLog, type PackagePosition } from './package-log.js';
 import { maxThings, PresenceTracker, type PresenceTypes, type PresentThing } from './presence.js';
-import { type JournalEntry, makeChange } from './record.js';
+import { type JournalEntry, type JournalLedger, makeChange } from './record.js';
 
 /** The state of change detection that a node keeps on disk across restarts. */
 export interface ObserverState {
   readonly changes: readonly JournalEntry[];
+  readonly ledger?: JournalLedger;
   readonly occurrences: Occurrences;
   readonly facts: MachineFacts | null;
   readonly packages: PackagePosition | null;
@@ -50,7 +51,7 @@ export class MachineObserver {
   #previous: (Now & { readonly bootMs: number }) | null = null;
 
   constructor(sources: MachineSources, state: ObserverState) {
-    this.journal = new MachineJournal(state.changes, state.occurrences);
+    this.journal = new MachineJournal(state.changes, state.occurrences, state.ledger);
     this.#sources = sources;
     this.#packages = new PackageLog(sources.machine, state.packages);
     this.#facts = state.facts;
@@ -59,8 +60,8 @@ export class MachineObserver {
   }
 
   get state(): ObserverState {
-    const { changes, occurrences } = this.journal;
-    return { changes, occurrences, facts: this.#facts, packages: this.#packages.position };
+    const { changes, occurrences, ledger } = this.journal;
+    return { changes, occurrences, ledger, facts: this.#facts, packages: this.#packages.position };
   }
 
   /**

@@ -3,7 +3,7 @@
  */
 import { truncateText } from '@starling/gossip/format';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
-import { codecOf, field } from '@starling/telemetry/records/fields';
+import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
 import { type Transition, transitionField, unitsField } from './transition.js';
 
 /** The types of machine changes. A type's index is its number on the wire, so add new types at the end. */
@@ -65,7 +65,22 @@ export interface JournalEntry {
   readonly transition?: Transition;
 }
 
-export interface JournalRecord {
+/** The changes of one day in UTC that a full journal has dropped. */
+export interface DroppedChanges {
+  /** The time of the newest of these changes. */
+  readonly atMs: number;
+  readonly count: number;
+}
+
+/** What a journal remembers beside its changes. An empty list is absent from a decoded journal. */
+export interface JournalLedger {
+  /** The oldest day comes first, and also counts all earlier days. */
+  readonly dropped?: readonly DroppedChanges[];
+  /** The `writeId` of each of the newest marks, as a number. */
+  readonly markIds?: readonly number[];
+}
+
+export interface JournalRecord extends JournalLedger {
   /** False if change tracking is off on this node. Its journal then contains only the notes that users have added. */
   readonly isObserving: boolean;
   /** The release of the running kernel. */
@@ -77,6 +92,8 @@ export interface JournalRecord {
 }
 
 export const maxChanges = 40;
+export const maxDroppedDays = 7;
+export const maxMarkIds = 4;
 export const maxSubjectBytes = 120;
 export const maxDetailBytes = 64;
 const maxFormerBytes = 120;
@@ -97,7 +114,7 @@ export function makeChange(type: ChangeType, atMs: number, subject = '', detail 
 
 type AddedField = 'endMs' | 'former' | 'units' | 'transition';
 
-const journalField = field.object<JournalRecord>({
+const releasedField = field.object<Omit<JournalRecord, keyof JournalLedger>>({
   // The other bits of this byte are left to later releases.
   isObserving: field.mapped(
     { ...field.integer(127), read: (reader) => reader.u8() },
@@ -124,6 +141,25 @@ const journalField = field.object<JournalRecord>({
     ['units', 'transition'],
   ),
 });
+
+const ledgerField = field.object<Required<JournalLedger>>({
+  dropped: field.list(field.object({ atMs: field.integer(maxTimeMs), count: field.integer() }), maxDroppedDays),
+  markIds: field.list(field.integer(2 ** 32 - 1), maxMarkIds),
+});
+
+const journalField: Field<JournalRecord> = {
+  maxBytes: releasedField.maxBytes + ledgerField.maxBytes,
+  write: (writer, journal) => {
+    const { dropped = [], markIds = [] } = journal;
+    releasedField.write(writer, journal);
+    if (dropped.length + markIds.length > 0) ledgerField.write(writer, { dropped, markIds });
+  },
+  read: (reader) => {
+    const journal = releasedField.read(reader);
+    const { dropped = [], markIds = [] } = (reader.remaining > 0 && ledgerField.read(reader)) || {};
+    return journal && { ...journal, ...(dropped.length > 0 && { dropped }), ...(markIds.length > 0 && { markIds }) };
+  },
+};
 
 export const journalKind: RecordKind<JournalRecord> = {
   name: 'journal',

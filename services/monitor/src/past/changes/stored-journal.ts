@@ -7,7 +7,7 @@ import { decodeStored, type StateDeclaration, stored } from '@starling/telemetry
 import type { ObserverState } from './observer.js';
 import { journalKind } from './record.js';
 
-type StoredJournal = Omit<ObserverState, 'changes'> & { readonly journal: string };
+type StoredJournal = Omit<ObserverState, 'changes' | 'ledger'> & { readonly journal: string };
 
 const { text, number, integer, list, map, object, orNull } = stored;
 
@@ -22,12 +22,15 @@ export const journalFile: StateDeclaration<ObserverState, StoredJournal> = {
     packages: orNull(object({ path: text, size: { ...integer, minimum: 0 } })),
   }),
   // The changes are stored in their wire format, so the file stays compatible across releases.
-  toStored: ({ changes, occurrences, facts, packages }) => {
-    const journal = toHex(journalKind.encode({ isObserving: true, kernel: '', system: '', changes }));
+  toStored: ({ changes, ledger, occurrences, facts, packages }) => {
+    const journal = toHex(journalKind.encode({ isObserving: true, kernel: '', system: '', changes, ...ledger }));
     return { journal, occurrences, facts, packages };
   },
   fromStored: ({ journal, occurrences, facts, packages }) => {
-    const changes = decodeStored(journalKind, journal)?.changes;
-    return changes === undefined ? null : { changes, occurrences, facts, packages };
+    const decoded = decodeStored(journalKind, journal);
+    if (decoded === null) return null;
+    const { changes, dropped = [], markIds = [] } = decoded;
+    const hasLedger = dropped.length + markIds.length > 0;
+    return { changes, ...(hasLedger && { ledger: { dropped, markIds } }), occurrences, facts, packages };
   },
 };

@@ -57,10 +57,10 @@ export const reportsFeature: Feature<NoSettings, OwnNeeds> = {
             notes: withSignerNames(context, notesOn(incident, notes.all(), entries)).map(withId),
           });
         },
-        addIncidentNote: async ({ params: { id }, query: { text = '' }, client, person }) => {
+        addIncidentNote: async ({ params: { id }, query: { text = '' }, client, person, writeId }) => {
           const { incident } = await lookUp(context, id);
           const by = client?.name ?? self.name;
-          const note = await notes.add({ incident: incident.cause.id, text, by, ...(person && { person }) });
+          const note = notes.add({ incident: incident.cause.id, text, by, ...(person && { person }) }, writeId);
           log.info({ incident: id, client: client?.name, person }, 'Note added');
           return { asOf: network.asOf(), note: eventOfNote(withId({ ...note, signedBy: self.name })) };
         },
@@ -76,7 +76,7 @@ export const reportsFeature: Feature<NoSettings, OwnNeeds> = {
             );
           const by = client?.name ?? self.name;
           const draft = { incident: withdrawn.incident, text: withdrawalText, by, withdraws };
-          const note = await notes.add({ ...draft, ...(person && { person }) });
+          const note = notes.add({ ...draft, ...(person && { person }) });
           log.info({ incident: id, note: withdraws, client: client?.name, person }, 'Note withdrawn');
           return { asOf: network.asOf(), note: eventOfNote({ ...note, signedBy: self.name }) };
         },

@@ -17,8 +17,8 @@ const spreadingMs = 5 * 60_000;
 
 export interface Notes {
   all(): readonly Note[];
-  /** @throws ProblemError */
-  add(draft: Omit<Note, 'atMs'>): Promise<Note>;
+  /** Returns the earlier note if a request with the same `writeId` has added a note. @throws ProblemError */
+  add(draft: Omit<Note, 'atMs'>, writeId?: string): Note;
 }
 
 export async function openNotes(ownContext: FeatureContext & Needs<'isRevoked' | 'noteLapse'>): Promise<Notes> {
@@ -30,7 +30,10 @@ export async function openNotes(ownContext: FeatureContext & Needs<'isRevoked' |
     const known = new Set(notes.map(identityOf));
     const fresh = entries.flatMap((entry) => noteOfEntry(entry) ?? []).filter((note) => !known.has(identityOf(note)));
     if (fresh.length === 0) return;
-    notes = fittingNotes(withoutWithdrawn([...notes, ...fresh]));
+    const all = withoutWithdrawn([...notes, ...fresh]);
+    notes = fittingNotes(all);
+    const dropped = all.length - notes.length;
+    if (dropped > 0) context.log.warn({ dropped }, 'Too many notes on incidents; the oldest are dropped');
     state.track(() => ({ notes }));
     void state.save();
   };
@@ -38,7 +41,9 @@ export async function openNotes(ownContext: FeatureContext & Needs<'isRevoked' |
   copy(replica.entries());
   return {
     all: () => notes,
-    add: async (draft) => {
+    add: (draft, writeId = randomBytes(4).toString('hex')) => {
+      const [earlier] = replica.entries().flatMap((entry) => (entry.key === writeId ? (noteOfEntry(entry) ?? []) : []));
+      if (earlier !== undefined) return earlier;
       const atMs = Math.floor(clock.now().wallMs);
       const note = { ...draft, text: readNoteText(draft.text), atMs, signer: self.id };
       // A withdrawal replaces the entry of its note, so that the text of that note spreads no further.
@@ -49,12 +54,12 @@ export async function openNotes(ownContext: FeatureContext & Needs<'isRevoked' |
       const spread = replica.entries().filter(({ version }) => version < atMs - spreadingMs);
       const keys = [
         ...withdrawn.map(({ key }) => key),
-        randomBytes(4).toString('hex'),
+        writeId,
         ...spread.sort((a, b) => a.version - b.version).map(({ key }) => key),
       ];
       for (const key of keys) {
-        const rejection = await replica.put({ key, expiresAtMs: atMs + noteLifetimeMs, value: encodeNote(note) }, self);
-        if (rejection === null) return state.save().then(() => note);
+        const rejection = replica.put({ key, expiresAtMs: atMs + noteLifetimeMs, value: encodeNote(note) }, self);
+        if (rejection === null) return note;
         if (rejection !== 'full')
           throw new ProblemError('note-rejected', `${rejection}: check the clock of ${self.name}.`);
       }

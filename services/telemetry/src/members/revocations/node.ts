@@ -52,8 +52,8 @@ export const revocationsFeature: Feature<typeof operatorKeySettings, OwnNeeds> =
     return {
       handlers: {
         listRevocations: () => describe(context, replica.entries()),
-        addRevocations: async ({ query }) => {
-          const rejection = await replica.add(parseEntry(query.entry));
+        addRevocations: ({ query }) => {
+          const rejection = replica.add(parseEntry(query.entry));
           if (rejection === null) return describe(context, replica.entries());
           const reason = rejectionTexts[rejection] ?? rejection;
           throw new ProblemError('revocation-rejected', `${self.name} rejects the list: ${reason}.`);

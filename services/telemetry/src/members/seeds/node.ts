@@ -44,8 +44,8 @@ export const seedsFeature: Feature<typeof operatorKeySettings, OwnNeeds> = {
       },
       handlers: {
         getSeeds: describe,
-        replaceSeeds: async ({ query }) => {
-          const reason = await replica.add(parseEntry(query.entry));
+        replaceSeeds: ({ query }) => {
+          const reason = replica.add(parseEntry(query.entry));
           if (reason === null) return describe();
           throw new ProblemError('seeds-rejected', `${self.name} rejects the seeds: ${reason}.`);
         },

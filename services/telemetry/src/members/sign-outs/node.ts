@@ -32,11 +32,11 @@ export const signOutsFeature: Feature<NoSettings, Needs<'noteLapse'>> = {
     return {
       handlers: {
         listSignOuts,
-        addSignOut: async ({ query: { session = '', expires = '' } }) => {
+        addSignOut: ({ query: { session = '', expires = '' } }) => {
           const expiresAtMs = Date.parse(expires);
           if (!/^\w{1,32}$/.test(session) || Number.isNaN(expiresAtMs))
             rejectRequest('"session" needs up to 32 letters and digits, and "expires" needs a time in ISO 8601.');
-          const rejection = await replica.put({ key: session, expiresAtMs, value: new Uint8Array() }, self);
+          const rejection = replica.put({ key: session, expiresAtMs, value: new Uint8Array() }, self);
           if (rejection === null) return listSignOuts();
           const reason = rejection === 'full' ? 'its list of sign-outs is full' : `${rejection}. Check the clocks`;
           throw new ProblemError('sign-out-rejected', `${self.name} rejects the sign-out: ${reason}.`);
