@@ -1,5 +1,5 @@
 /** Adds one finding for a fault that most machines report. The findings of the single machines become its victims. */
-import { type Finding, startMsOf } from '@starling/contract';
+import { type Finding, nounOfMembers, startMsOf } from '@starling/contract';
 import { kindOf } from '../findings/finding-kinds.js';
 import { completeFinding, type FinderView } from '../findings/finder.js';
 import { findCommonFault, type MachineFault } from '../findings/common-fault.js';
@@ -16,10 +16,11 @@ export function withCommonFaults(findings: readonly Finding[], view: FinderView)
     faultsByCause.set(cause, faults.set(node, { phase, sinceMs }));
   }
   if (faultsByCause.size === 0) return findings;
-  const total = view.nodes.filter(({ state }) => state === 'alive').length;
+  const alive = view.nodes.filter(({ state }) => state === 'alive');
+  const total = alive.length;
   const commonFindings = [...faultsByCause].flatMap(([cause, faults]) => {
     const { about, everywhere } = kindOf(cause);
-    const common = findCommonFault([...faults.values()], total);
+    const common = findCommonFault([...faults.values()], total, undefined, nounOfMembers(alive));
     if (common === null || about === undefined || everywhere === undefined) return [];
     const phrase = `${everywhere.verb} ${common.machines}`;
     return completeFinding(

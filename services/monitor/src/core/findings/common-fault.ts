@@ -29,11 +29,13 @@ export interface CommonFault {
  * @param faults one fault for each affected machine
  * @param total the number of machines that can have the fault
  * @param enough this many machines always count as most, for faults of which only a limited number can be reported
+ * @param noun what the reporters are, such as `machine` or `pod`
  */
 export function findCommonFault(
   faults: readonly MachineFault[],
   total: number,
   enough = Number.POSITIVE_INFINITY,
+  noun = 'machine',
 ): CommonFault | null {
   const isMost = (count: number): boolean => count >= enough || (count >= 2 && count > total / 2);
   const affected = faults.length;
@@ -45,6 +47,6 @@ export function findCommonFault(
     sinceMs: startsMs[affected >> 1] ?? 0,
     affected,
     total,
-    machines: `${affected >= total ? 'all' : share} machines`,
+    machines: `${affected >= total ? 'all' : share} ${noun}s`,
   };
 }

@@ -1,5 +1,5 @@
 /** Compares the probes of all machines of a cluster, to say whether a fault is on one machine or everywhere. */
-import { factsOf, type Finding, groupBy, startMsOf, unableTo } from '@starling/contract';
+import { factsOf, type Finding, groupBy, nounOfMembers, startMsOf, unableTo } from '@starling/contract';
 import { subjectId } from '../../core/causes/subject.js';
 import { type FinderView, type FindingDraft, withText } from '../../core/findings/finder.js';
 import { togetherMs } from '../../core/findings/began-together.js';
@@ -126,7 +126,8 @@ function failures(
     phase === 'working' ? [] : { phase: phases[phase], sinceMs },
   );
   // A fault of the control plane has no finding about one machine, so the only machine of a cluster counts as most.
-  const common = findCommonFault(faults, all.length, isOnlyMachine && onMachine === undefined ? 1 : undefined);
+  const enough = isOnlyMachine && onMachine === undefined ? 1 : undefined;
+  const common = findCommonFault(faults, all.length, enough, nounOfMembers(all.map(({ node }) => node)));
   const down = all.filter(({ state }) => state === 'down');
   // Kubelets can hang one by one, so the Leases of three of them must stand still, or of all in a smaller cluster.
   const needed = part === 'writes' ? Math.min(watcherCount, all.length) : 0;
@@ -226,8 +227,9 @@ function degradations(
 /** @param lacksVote true if a further machine may be affected */
 function describePlaces(places: readonly Observation[], total: number, lacksVote: boolean): string {
   if (places.length === 1) return places[0]?.node.name ?? '';
-  if (places.length === total) return 'all machines';
-  return `${lacksVote ? 'at least ' : ''}${places.length} of ${total} machines`;
+  const noun = nounOfMembers(places.map(({ node }) => node));
+  if (places.length === total) return `all ${noun}s`;
+  return `${lacksVote ? 'at least ' : ''}${places.length} of ${total} ${noun}s`;
 }
 
 /**
