@@ -20,7 +20,7 @@ import {
   waitForNetwork,
 } from './support/release.js';
 import { waitUntil } from './support/wait-until.js';
-import { allNodes } from './support/visualizer.js';
+import { allEvents, allNodes } from './support/visualizer.js';
 
 const namespace = 'starling-absence';
 const nodes = 4;
@@ -54,13 +54,12 @@ async function aliveIn(pod: string): Promise<NodeSummary> {
   return found;
 }
 
-/** Waits until pod 0 says that this node has left, and why. */
+/** Waits until the events of pod 0 say why a node has left, and until pod 0 no longer lists that node. */
 async function waitForAbsence(id: string, reason: string): Promise<void> {
   await waitUntil(`the node has left, ${reason}`, async () => {
-    const node = (await allNodes(forward)).find((one) => one.id === id);
-    return node?.state === 'left' && node.absence?.reason === reason
-      ? null
-      : `${node?.state} ${JSON.stringify(node?.absence)}`;
+    const texts = (await allEvents(forward)).flatMap(({ node, text }) => (node === id ? text : []));
+    if (!texts.some((text) => text.includes(`Reason from Kubernetes: ${reason}.`))) return texts.join(' ');
+    return (await allNodes(forward)).some((node) => node.id === id) ? 'it is still listed' : null;
   });
 }
 
@@ -109,16 +108,12 @@ describe('nodes that know only the service', () => {
 });
 
 describe('the reason why a node is absent', () => {
-  it('evicted: also in the log, and its replacement has no reason', async () => {
+  it('evicted: its replacement has no reason', async () => {
     const { id } = await aliveIn(`${release}-2`);
     await evict(`${release}-2`);
     await waitForAbsence(id, 'evicted');
     await waitForNetwork(namespace, nodes);
     expect(await aliveIn(`${release}-2`)).not.toHaveProperty('absence');
-    const log = (await inNamespace('logs', `${release}-0`))
-      .split('\n')
-      .filter((line) => line.includes(id) && line.includes('"absence":"evicted"'));
-    expect(log).not.toEqual([]);
   });
 
   it('deleted: the new pod joins as a new node', async () => {
@@ -130,20 +125,15 @@ describe('the reason why a node is absent', () => {
     await expectNoFailure(namespace);
   });
 
-  it('scaled down, after a scale-up: every remaining node sees the removed nodes leave', async () => {
+  it('scaled down, after a scale-up: every remaining node forgets the removed nodes', async () => {
     await inNamespace('scale', 'statefulset', release, '--replicas=5');
     await waitForNetwork(namespace, 5, 120_000);
     const removed = await Promise.all(podNames(5).slice(3).map(aliveIn));
     await inNamespace('scale', 'statefulset', release, '--replicas=3');
-    for (const { id } of removed) await waitForAbsence(id, 'scaled-down');
+    for (const { id } of removed) await waitForAbsence(id, 'scaled down');
     await waitForNetwork(namespace, 3);
-    for (const pod of podNames(3)) {
-      const states = new Map((await nodesSeenBy(namespace, pod)).map(({ id, state }) => [id, state]));
-      expect(
-        removed.map(({ id }) => states.get(id)),
-        `as ${pod} sees them`,
-      ).toEqual(['left', 'left']);
-    }
+    for (const pod of podNames(3))
+      await expect.poll(() => nodesSeenBy(namespace, pod), { timeout: 60_000, interval: 1_000 }).toHaveLength(3);
     await expectNoFailure(namespace);
   });
 

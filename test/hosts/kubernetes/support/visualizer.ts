@@ -1,5 +1,5 @@
 /** The answers of the visualizer: the network as its designated node, pod 0, sees it. */
-import type { NodeResponse, NodeDetail, NodesResponse } from '@starling/contract';
+import type { EventsResponse, NodeResponse, NodeDetail, NodesResponse } from '@starling/contract';
 import type { Forward } from './port-forward.js';
 
 async function get<T>(forward: Forward, path: string): Promise<T> {
@@ -14,6 +14,10 @@ export async function aliveNodes(forward: Forward): Promise<readonly NodeDetail[
   const alive = nodes.filter(({ state }) => state === 'alive');
   const answers = await Promise.all(alive.map(({ id }) => get<NodeResponse>(forward, `/v1/nodes/${id}`)));
   return answers.map(({ node }) => node);
+}
+
+export async function allEvents(forward: Forward): Promise<EventsResponse['events']> {
+  return (await get<EventsResponse>(forward, '/v1/events')).events;
 }
 
 /** Every node, also who is away. */

@@ -4,6 +4,7 @@ import WebSocket from 'ws';
 import type { Forward } from './port-forward.js';
 
 interface Origin {
+  id: string;
   name: string;
   state: string;
   sequence: number;
@@ -69,9 +70,15 @@ export class NetworkWatch {
     this.#lastMessageMs = nowMs;
     for (const node of message.nodes) {
       this.states.add(`${node.name} ${node.state}`);
-      const { name, state } = node;
+      const { id, name, state } = node;
       const origin = this.#origins.get(node.number) ?? { sequence: 0, arrivedMs: nowMs, longestGapMs: 0 };
-      this.#origins.set(node.number, { ...origin, name, state });
+      this.#origins.set(node.number, { ...origin, id, name, state });
+    }
+    // A replica is forgotten a second after its farewell, so the stream may skip the state `left`.
+    for (const origin of this.#origins.values()) {
+      if (message.type !== 'changes' || !message.forgotten.includes(origin.id)) continue;
+      origin.state = 'left';
+      this.states.add(`${origin.name} left`);
     }
     for (const [i, number] of message.records.node.entries()) {
       const origin = this.#origins.get(number);
