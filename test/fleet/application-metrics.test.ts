@@ -74,3 +74,51 @@ story(
     await expectMessages([/^Resolved/], '3m');
   },
 );
+
+const placements = { 'on one machine': [3, 0, 0], 'on three machines': [1, 1, 1] };
+for (const [placement, counts] of Object.entries(placements)) {
+  const lengths = [60, 60, 60];
+  const engines: RecordedEngine[] = [];
+  const machines = counts.map((count, index) => ({
+    name: `host-${index + 1}`,
+    isSender: index < 2,
+    settings,
+    prepare: (machine: Machine): void => {
+      const own = new RecordedEngine(machine, 'deploy');
+      if (count > 0) own.labels.set('web', { 'starling.metrics': '8000' });
+      own.pages.set('web:8000/metrics', () => `queue_length ${lengths[index]}\n`);
+      engines[index] = own;
+    },
+  }));
+
+  story(
+    `three replicas ${placement} that report one queue are not added up, and send one message`,
+    { machines, policy: parse(policy) as object },
+    async ({ fleet, starling, expectMessages }) => {
+      for (let running = 1; running < (counts[0] ?? 0); running++) engines[0]?.addReplica('web');
+      await fleet.run('3m');
+      const lastValues = async (query: Record<string, string>) => {
+        const { lines } = await fleet.api('getSeries', { query: { metric: 'queue_length', from: '3m', ...query } });
+        return lines.map(({ values }) => values.at(-2));
+      };
+      expect(await lastValues({ by: 'service' })).toEqual([60]);
+      expect(await lastValues({ by: 'machine,labels' })).toEqual([60, 60, 60]);
+      expect(await lastValues({ by: 'service', combine: 'sum' })).toEqual([180]);
+      expect(fleet.takeTexts()).toEqual([]);
+      const named = /rule queue-long on host-1.*not their sum/.test((await starling('doctor')).output);
+      expect(named).toBe(counts[0] === 3);
+
+      // The machines scrape at different times.
+      const changeLength = async (length: number): Promise<void> => {
+        for (const index of lengths.keys()) {
+          lengths[index] = length;
+          await fleet.run('20s');
+        }
+      };
+      await changeLength(218);
+      await expectMessages([/queue_length\{service="shop\/web"\} is \d+/], '2m');
+      await changeLength(3);
+      await expectMessages([/^Resolved/], '3m');
+    },
+  );
+}
