@@ -324,8 +324,9 @@ interface Translation {
   readonly metric: MetricIdentity;
   readonly family: string;
   readonly labels: string;
-  /** Equal for metrics of one node that Prometheus could not tell apart. */
-  readonly key: string;
+  readonly namesCluster: boolean;
+  /** Shared by the metrics that Prometheus could not tell apart. `lastNode` counts the nodes up to the last one with a value. */
+  readonly series: { lastNode: number };
 }
 
 /** Returns the reserved names, and the families of the metrics that Starling itself measures. */
@@ -337,13 +338,17 @@ function ownFamiliesOf(metrics: MetricsById, reservedNames: Iterable<string> = [
 /** By the ids of the metrics. */
 function translate(metrics: MetricsById, reservedNames: ReadonlySet<string>): ReadonlyMap<string, Translation> {
   const ownFamilies = ownFamiliesOf(metrics, reservedNames);
+  const seriesByKey = new Map<string, Translation['series']>();
   return new Map(
     Object.entries(metrics).map(([id, metric]) => {
       const name = familyName(metric);
       const isTaken = reservedName.test(metric.name) ? reservedNames.has(name) : isTakenName(name, ownFamilies);
       const family = isTaken ? `exported_${name}` : name;
       const labels = formatLabels(toLabels(metric.attributes, nodeLabels));
-      return [id, { metric, family, labels, key: `${family}{${labels}` }];
+      const key = `${family}{${labels}`;
+      const series = seriesByKey.get(key) ?? { lastNode: 0 };
+      seriesByKey.set(key, series);
+      return [id, { metric, family, labels, namesCluster: labels.includes(`${clusterLabel}=`), series }];
     }),
   );
 }
@@ -356,6 +361,7 @@ class MetricFamilies {
   readonly #texts: Texts;
   readonly #translations: ReadonlyMap<string, Translation>;
   readonly #maxSeries: number;
+  #nodeCount = 0;
 
   constructor(texts: Texts, translations: ReadonlyMap<string, Translation>, maxSeries: number) {
     this.#texts = texts;
@@ -365,19 +371,19 @@ class MetricFamilies {
 
   /** `node` has the formatted labels of the node. `withoutCluster` is for a metric that names a cluster itself. */
   add(node: string, withoutCluster: string, values: NodeSummary['values']): void {
-    // Two equal series would make Prometheus reject the whole scrape.
-    const seen = new Set<string>();
+    this.#nodeCount += 1;
     for (const id of Object.keys(values)) {
       const value = values[id] ?? null;
       const translation = this.#translations.get(id);
-      if (value === null || translation === undefined || seen.has(translation.key)) continue;
-      seen.add(translation.key);
+      // Two equal series would make Prometheus reject the whole scrape.
+      if (value === null || translation === undefined || translation.series.lastNode === this.#nodeCount) continue;
+      translation.series.lastNode = this.#nodeCount;
       if (++this.count > this.#maxSeries) continue;
-      const { metric, family: name, labels } = translation;
+      const { metric, family: name, labels, namesCluster } = translation;
       const family = this.families.get(name) ?? new Family(this.#texts, name, helpOf(metric), metric.type);
-      this.families.set(name, family);
+      if (family.size === 0) this.families.set(name, family);
       if (family.type !== metric.type) family.type = 'untyped';
-      family.add(labels.includes(`${clusterLabel}=`) ? withoutCluster : node, labels, value);
+      family.add(namesCluster ? withoutCluster : node, labels, value);
     }
   }
 }
