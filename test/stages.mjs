@@ -287,6 +287,13 @@ export const stages = [
     })),
   },
   {
+    name: 'prometheus',
+    isInGate: false,
+    hangMinutes: 20,
+    tools: ['promtool'],
+    steps: [{ files: [`${integration}/balanced-scrapes.long.test.ts`] }],
+  },
+  {
     name: 'bench',
     isInGate: false,
     hangMinutes: 30,

@@ -1,0 +1,151 @@
+/**
+ * A real Prometheus scrapes /metrics/network through a balancer that picks a random node each time. Real nodes play the
+ * text files and the one restart of a story of the oracle, in real time.
+ */
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { cpus } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { stringify } from 'yaml';
+import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
+import { counterDelayMs } from '../../../services/telemetry/src/view/past/delayed-counters.js';
+import { isMachineOff, pageAt, type Story, storyOf, type TrueSeries } from '../../fleet/numbers/story.js';
+import { Dice } from '../../fleet/search/dice.js';
+import { eventually } from '../../support/eventually.js';
+import { runOnExit } from '../../support/run-on-exit.js';
+import { type NodeProcess, ProcessNetwork, type Program } from './node-process.js';
+
+interface Line {
+  readonly metric: Readonly<Record<string, string>>;
+  readonly values: readonly (readonly [unixSeconds: number, value: string])[];
+}
+
+const skipReason = spawnSync('prometheus', ['--version']).status === 0 ? '' : ' (skipped: no prometheus on the PATH)';
+const scrapeSeconds = 15;
+const windowSeconds = 120;
+
+const countersOf = ({ series }: Story): TrueSeries[] => series.filter(({ metric }) => metric === 'jobs_total');
+
+/** Returns the first story with one short, early restart of a node, whose machine has a counter, and only steady counters. */
+function chooseStory(): Story {
+  for (let seed = 1; ; seed++) {
+    const story = storyOf(seed);
+    const [outage, ...others] = story.outages;
+    if (outage === undefined || others.length > 0 || isMachineOff(outage)) continue;
+    const counters = countersOf(story);
+    const areSteady = counters.every(({ pieces }) => pieces[0]?.from === 0 && pieces[0].to === Infinity);
+    const isEarly = outage.from > 150 && outage.to < Math.min(300, outage.from + 30);
+    if (isEarly && areSteady && counters.some(({ machine }) => machine === outage.machine)) return story;
+  }
+}
+
+/** Resolves to the address of a balancer that tries the nodes in random order, as a Service tries its ready pods. */
+async function startBalancer(programs: readonly Program[]): Promise<string> {
+  const dice = new Dice(1);
+  const answer = async (candidates: readonly Program[]): Promise<string> => {
+    const chosen = dice.pick(candidates);
+    const response = await fetch(`http://127.0.0.1:${chosen.metricsPort}/metrics/network`).catch(() => null);
+    const others = candidates.filter((program) => program !== chosen);
+    return response?.text() ?? (others.length > 0 ? answer(others) : '');
+  };
+  const server = createServer((_request, response) => {
+    response.setHeader('content-type', 'text/plain; version=0.0.4');
+    answer(programs).then(
+      (page) => response.end(page),
+      () => response.destroy(),
+    );
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+/** Resolves to the URL of a Prometheus that scrapes the target. */
+async function startPrometheus(folder: string, target: string): Promise<string> {
+  const [port = 0] = await freePorts(1);
+  const configuration = join(folder, 'prometheus.yaml');
+  const job = { job_name: 'network', scrape_interval: `${scrapeSeconds}s`, static_configs: [{ targets: [target] }] };
+  writeFileSync(configuration, stringify({ scrape_configs: [job] }));
+  const flags = [`--storage.tsdb.path=${join(folder, 'tsdb')}`, `--web.listen-address=127.0.0.1:${port}`];
+  const prometheus = spawn('prometheus', [`--config.file=${configuration}`, ...flags], { stdio: 'ignore' });
+  runOnExit(() => prometheus.kill('SIGKILL'));
+  onTestFinished(() => void prometheus.kill('SIGKILL'));
+  return `http://127.0.0.1:${port}`;
+}
+
+function writeTextFiles(story: Story, { name, folder }: Program, second: number): void {
+  const own = countersOf(story).filter(({ machine }) => machine === name);
+  for (const series of own) {
+    writeFileSync(join(folder, 'unfinished'), pageAt([series], second));
+    renameSync(join(folder, 'unfinished'), join(folder, 'metrics', `${series.owner}.prom`));
+  }
+}
+
+it.skipIf(skipReason !== '')(
+  `Prometheus behind a random balancer counts one reset at a restart, and no wrong rate${skipReason}`,
+  async () => {
+    const story = chooseStory();
+    const outage = story.outages[0]!;
+    const network = await ProcessNetwork.open();
+    onTestFinished(() => network.close());
+    const programs: Program[] = [];
+    for (const name of [...story.machines, 'bystander']) {
+      const folder = join(network.folder, name, 'metrics');
+      mkdirSync(folder, { recursive: true });
+      const seeds = programs.map(({ address }) => address);
+      programs.push(await network.prepare(name, seeds, { STARLING_TEXTFILES: folder }));
+    }
+    const url = await startPrometheus(network.folder, await startBalancer(programs));
+    const startSeconds = Date.now() / 1_000;
+    const second = (): number => Date.now() / 1_000 - startSeconds;
+    const reach = (wanted: number): Promise<boolean> =>
+      eventually(`second ${wanted} of the story`, () => second() >= wanted, 1_000 * (wanted + 60));
+    const writer = setInterval(() => programs.forEach((program) => writeTextFiles(story, program, second())), 250);
+    onTestFinished(() => clearInterval(writer));
+    const nodes = programs.map((program) => network.run(program));
+    const restarted = nodes.find(({ program }) => program.name === outage.machine) as NodeProcess;
+
+    await reach(outage.from);
+    await restarted.kill(outage.kind === 'crash' ? 'SIGKILL' : 'SIGTERM');
+    await reach(outage.to);
+    network.run(restarted.program);
+    const seconds = story.seconds + counterDelayMs / 1_000;
+    await reach(seconds);
+
+    const ask = async (query: string, from: number): Promise<Line[]> => {
+      const range = { start: `${startSeconds + from}`, end: `${startSeconds + seconds}`, step: `${scrapeSeconds}` };
+      const response = await fetch(`${url}/api/v1/query_range?${new URLSearchParams({ query, ...range }).toString()}`);
+      return ((await response.json()) as { readonly data: { readonly result: Line[] } }).data.result;
+    };
+    const listed = await fetch(`${url}/api/v1/label/__name__/values`);
+    const names = ((await listed.json()) as { readonly data: string[] }).data.filter((name) => name.endsWith('_total'));
+    expect(names).toEqual(expect.arrayContaining(['jobs_total', 'system_cpu_time_seconds_total']));
+    for (const name of names)
+      for (const { metric, values } of await ask(`resets(${name}[1h])`, seconds)) {
+        const mayReset = metric['node'] === outage.machine && name !== 'jobs_total';
+        expect(Number(values[0]?.[1]), `${name} ${JSON.stringify(metric)}`).toBeLessThanOrEqual(mayReset ? 1 : 0);
+      }
+
+    const truths = [
+      ...programs.map(({ name }) => [`system_cpu_time_seconds_total{node="${name}"}`, cpus().length] as const),
+      ...countersOf(story).map(({ owner, pieces }) => [`jobs_total{file="${owner}"}`, pieces[0]!.value] as const),
+    ];
+    // The first whole window begins when every node can serve the counters of the restarted node again.
+    const wholeFrom = outage.to + counterDelayMs / 1_000 + 2 * scrapeSeconds + windowSeconds;
+    for (const [selector, truth] of truths) {
+      const sharesFrom = async (from: number): Promise<number[]> => {
+        const [line] = await ask(`sum(rate(${selector}[${windowSeconds}s])) / ${truth}`, from);
+        return (line?.values ?? []).map(([, share]) => Number(share));
+      };
+      const whole = await sharesFrom(wholeFrom);
+      expect(whole.length, selector).toBeGreaterThan(5);
+      expect(Math.min(...whole), selector).toBeGreaterThan(0.95);
+      expect(Math.max(...(await sharesFrom(0))), selector).toBeLessThan(1.05);
+    }
+  },
+  900_000,
+);
