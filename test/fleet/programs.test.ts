@@ -143,7 +143,8 @@ it('a program has joined when it lists all running members, and new labels arriv
 });
 
 it('the first member of a network joins alone, and a member that reaches no seed waits until it stops', async () => {
-  const fleet = await startPrograms('first');
+  const fleet = await startPrograms('a', 'b');
+  fleet.add(program('first', { STARLING_SEEDS: '' }));
   fleet.add(program('lost', { STARLING_SEEDS: '10.9.9.9:9740' }));
   await expect(fleet.run('30s')).rejects.toThrow('lost: Error: This member reaches no other member');
   const outcomes: string[] = [];

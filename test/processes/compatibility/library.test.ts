@@ -129,6 +129,7 @@ describe.skipIf(skipReason !== '')(`Programs beside a node of ${lastRelease}${sk
   it('a program obeys a revocation and confirms it, and the revoked program learns why it is alone', async () => {
     expect(await site.starling(today, `revoke writer --dir operator --url ${relay.url}`)).toContain('applied by');
     await expect.poll(() => namesAt(reader), poll).not.toContain('writer');
+    await expect.poll(() => reader.seen.at(-1), poll).toBe('writer (left): ');
     await expect.poll(() => writer.errors, poll).toEqual([expect.stringMatching(/reaches no other member.*revoked/)]);
   });
 
