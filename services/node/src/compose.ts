@@ -13,6 +13,7 @@ import {
   systemScheduler,
   withListenErrors,
 } from '@starling/network';
+import { Checkpoints } from '@starling/telemetry/saving/checkpoints';
 import { blockFilesIn } from './block-files.js';
 import type { Settings } from './own-settings.js';
 import { telemetryOnlyMode } from './telemetry-only.js';
@@ -88,8 +89,12 @@ export async function startNode(base: NodeBase, mode: NodeMode): Promise<Running
   };
   try {
     const unsaved = new UnsavedFiles(base.scheduler, base.otherUnsavedFiles);
-    const storage = unsaved.watch(base.storage);
     const blockStorage = unsaved.watchBlocks(base.blockStorage);
+    const checkpoints = await Checkpoints.open(blockStorage, base.scheduler, (err) =>
+      base.log.error({ err }, 'Some measurements cannot be saved; a crash would lose them'),
+    );
+    running.push(() => checkpoints.close());
+    const storage = checkpoints.cover(unsaved.watch(base.storage));
     await startParts({ ...base, storage, blockStorage }, mode, unsaved, (stopOne) => running.push(stopOne));
     return { stop };
   } catch (error) {

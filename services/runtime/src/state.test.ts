@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import { openState, parseState, type StateDeclaration, stored } from './state.js';
-import { VirtualTime } from '../../telemetry/src/feature/virtual-time.fixture.js';
 
 const declaration: StateDeclaration<{ atMs: number }> = {
   name: 'example.json',
@@ -18,22 +17,21 @@ it('a file with a field of a later release opens', () => {
 });
 
 it('a state is written only if it has changed, or if the last write has failed', async () => {
-  const time = new VirtualTime();
   const writes: string[] = [];
   const file = {
     read: async <T>(parse: (text: string) => T) => parse('{"atMs":1}'),
     write: async (text: string) => void writes.push(text.trim()),
     hasWriteError: false,
   };
-  const state = await openState(declaration, file, time.scheduler);
+  const state = await openState(declaration, file);
   let value = state.loaded ?? { atMs: 0 };
-  state.track(() => value, 1_000);
-  await time.advance(3_000);
+  state.track(() => value);
+  await state.save();
   expect(writes).toEqual([]);
   value = { atMs: 2 };
-  await time.advance(3_000);
+  await state.save();
   expect(writes).toEqual(['{"atMs":2}']);
   file.hasWriteError = true;
-  await time.advance(1_000);
+  await state.save();
   expect(writes).toEqual(['{"atMs":2}', '{"atMs":2}']);
 });

@@ -3,7 +3,6 @@
  * state, and saves the state when it has changed and when the node stops.
  */
 import { compileValidator, type Schema } from './basics/index.js';
-import type { Scheduler } from './scheduler.js';
 import type { StoredFile, StoredFileOptions } from './stored-file.js';
 
 /** Declares a JSON file that holds a `Value`. The test of stored data expects `name`, `maxBytes` and `content` first. */
@@ -20,10 +19,10 @@ export interface State<Value> {
   readonly loaded: Value | null;
   readonly wasDamaged?: boolean;
   /**
-   * Names the function that returns the present value. The value is then saved when the node stops, and also at each
-   * interval if an interval is given.
+   * Names the function that returns the present value. The value is then saved when the node stops, and also each
+   * minute if the file `hasMeasurements`.
    */
-  track(current: () => Value, intervalMs?: number): void;
+  track(current: () => Value): void;
   /** Saves the present value now, unless the file already has that value. Never rejects. */
   save(): Promise<void>;
 }
@@ -64,7 +63,6 @@ export function formatState<Value, Stored>(declaration: StateDeclaration<Value, 
 export async function openState<Value, Stored>(
   declaration: StateDeclaration<Value, Stored>,
   file: StoredFile,
-  scheduler: Scheduler,
 ): Promise<State<Value>> {
   let hasFile = false;
   const loaded = await file.read((text) => {
@@ -85,9 +83,9 @@ export async function openState<Value, Stored>(
   return {
     loaded,
     wasDamaged: hasFile && loaded === null,
-    track: (current, intervalMs) => {
+    track: (current) => {
       currentValue = current;
-      if (intervalMs !== undefined) scheduler.every(intervalMs, save);
+      file.keepSaved?.(() => formatState(declaration, current()));
     },
     save,
   };

@@ -6,6 +6,8 @@ export interface StoredFileOptions {
   readonly maxBytes: number;
   /** What the file contains, for log messages, such as `history of this machine`. */
   readonly content: string;
+  /** True if the content changes with the node's measurements. Such a file has `keepSaved`. */
+  readonly hasMeasurements?: boolean;
   /**
    * Overwrites a short content in place, which spares the disk the new directory entry and inode of an atomic replacement.
    * The format must have a checksum, and must tolerate line breaks at its end.
@@ -24,6 +26,8 @@ export interface StoredFile {
   read<T>(parse: (text: string) => T): Promise<T | null>;
   /** Replaces the file's content, atomically unless the file `isOverwritten`. */
   write(text: string): Promise<void>;
+  /** Names the function that returns the present content, which is then on the disk within a minute. */
+  keepSaved?(current: () => string): void;
   /** True if the last completed `write` has failed, as on a full disk. The file then has its previous content. */
   readonly hasWriteError?: boolean;
 }

@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { lastRelease } from './releases.js';
-import { fileInMemory, operatorSamples, samples } from './samples.js';
+import { fileInMemory } from './file-in-memory.js';
+import { operatorSamples, samples } from './samples.js';
 import { declaredDataFiles, filesIn, fixtures, releasesWith, unpackedName } from './stored-files.js';
 
 it.each(Object.entries({ ...samples, ...operatorSamples }))(

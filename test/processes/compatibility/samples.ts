@@ -83,6 +83,8 @@ import { keyOfSeed } from '../../support/seeded-key.js';
 import { containerRuns, storedName } from './host-samples.js';
 import { storedIncidents } from './incidents-sample.js';
 import { keptEvidence, note } from './report-samples.js';
+import { fileInMemory } from './file-in-memory.js';
+import { checkpointSample } from './checkpoint-sample.js';
 import { seriesLosses, seriesSample } from './series-sample.js';
 
 export interface Sample {
@@ -97,15 +99,6 @@ export interface Sample {
 const workerEnd = { unit: 'worker.service', side: 'client', port: 6_379 } as const;
 const timeMs = Date.UTC(2027, 0, 15, 8);
 const nodeId = 'ab'.repeat(32);
-
-export function fileInMemory(): StoredFile & { text: string | null } {
-  const file = {
-    text: null as string | null,
-    read: async <T>(parse: (text: string) => T) => (file.text === null ? null : parse(file.text)),
-    write: async (text: string) => void (file.text = text),
-  };
-  return file;
-}
 
 /** Returns the sample of a file that has one function to format and one function to parse it. */
 function textSample<Value>(
@@ -228,7 +221,7 @@ function replicaSample(
       network: { statuses: () => [], record: () => undefined, onRecord: () => undefined },
       publish: () => undefined,
       noteLapse: () => undefined,
-      state: (declaration) => openState(declaration, file, scheduler),
+      state: (declaration) => openState(declaration, file),
       scheduler,
       guard: (work: () => unknown) => void work(),
       clock: { now: () => ({ wallMs: timeMs, monotonicMs: 0 }) },
@@ -462,6 +455,7 @@ export const samples: Readonly<Record<string, Sample>> = {
     ({ value }) => seedListCodec.decode(value),
     seedList,
   ),
+  checkpoint: checkpointSample,
   'series-0': seriesSample,
   'series-losses.json': textSample(JSON.stringify, (text) => parseState(lossesFile, text), seriesLosses),
   'workload-changes.json': stateSample(workloadChangesFile, {

@@ -77,7 +77,7 @@ function replicaHostOf(
       submit(member, kind.number, payload, isUrgent);
     },
     state: async (declaration) => {
-      const state = await openState(declaration, storage(declaration), scheduler);
+      const state = await openState(declaration, storage(declaration));
       onOpened(state);
       return state;
     },

@@ -77,7 +77,7 @@ export async function startIsolated<Hooks extends RunningFeature & { readonly of
     guard: (call) => void attempt(call),
     scheduler: tasks,
     state: async (declaration) => {
-      const state = await openState(declaration, storage(declaration), tasks);
+      const state = await openState(declaration, storage(declaration));
       states.push(state);
       return state;
     },

@@ -2,6 +2,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Now } from '@starling/gossip';
 import { type StoredFile, TimerScheduler } from '@starling/runtime';
+import { checkpointIntervalMs } from '../saving/checkpoints.js';
 import type { FeatureContext } from './feature.js';
 import type { Needs, NodeServices } from './needs.js';
 import { openState, type State } from './state.js';
@@ -60,16 +61,20 @@ export class MemoryDirectory {
     this.texts = texts;
   }
 
-  readonly storage: NodeServices['storage'] = ({ name }): StoredFile => ({
+  readonly storage: NodeServices['storage'] = ({ name, hasMeasurements }): StoredFile => ({
     read: async (parse) => {
       const text = this.texts.get(name);
       return text === undefined ? null : parse(text);
     },
     write: async (text) => void this.texts.set(name, text),
+    ...(hasMeasurements === true && {
+      keepSaved: (current) =>
+        void this.time.scheduler.every(checkpointIntervalMs, () => void this.texts.set(name, current())),
+    }),
   });
 
   readonly state: FeatureContext['state'] = async (declaration) => {
-    const state = await openState(declaration, this.storage(declaration), this.time.scheduler);
+    const state = await openState(declaration, this.storage(declaration));
     this.#states.push(state);
     return state;
   };

@@ -25,8 +25,6 @@ import { RemovedMachines, removedMachinesFile } from './removed-machines.js';
 import { Losses, lossesFile } from './store/losses.js';
 import { maxSeries, SeriesStore } from './store/series-store.js';
 
-const saveLossesMs = 4 * 60_000;
-
 function readSeriesLimit(text: string): Result<number> {
   return /^\d{1,4}$/.test(text) && Number(text) <= maxSeries
     ? { ok: true, value: Number(text) }
@@ -57,7 +55,7 @@ export const seriesFeature: Provider<
     const removed = new RemovedMachines(await context.state(removedMachinesFile), () => context.network.statuses());
     const savedLosses = await context.state(lossesFile);
     const store = new SeriesStore(context.blockStorage, seriesLimit, new Losses(savedLosses.loaded));
-    savedLosses.track(() => store.losses.saved, saveLossesMs);
+    savedLosses.track(() => store.losses.saved);
     context.handOver(removedMachinesFile, {
       current: () => removed.list,
       adopt: (copies) => {

@@ -15,11 +15,11 @@ export const movedChatsFile: StateDeclaration<MovedIds> = {
 const maxChats = 64;
 
 export class MovedChats {
-  readonly #context: Needs<'storage' | 'scheduler'>;
+  readonly #context: Needs<'storage'>;
   #state: Promise<State<MovedIds>> | null = null;
   #ids: MovedIds = {};
 
-  constructor(context: Needs<'storage' | 'scheduler'>) {
+  constructor(context: Needs<'storage'>) {
     this.#context = context;
   }
 
@@ -35,8 +35,8 @@ export class MovedChats {
   }
 
   #open(): Promise<State<MovedIds>> {
-    const { storage, scheduler } = this.#context;
-    this.#state ??= openState(movedChatsFile, storage(movedChatsFile), scheduler).then((state) => {
+    const { storage } = this.#context;
+    this.#state ??= openState(movedChatsFile, storage(movedChatsFile)).then((state) => {
       this.#ids = state.loaded ?? {};
       state.track(() => this.#ids);
       return state;

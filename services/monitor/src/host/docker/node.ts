@@ -60,7 +60,7 @@ export const dockerFeature: Feature<typeof settings> = {
       expected: expected.saved,
       exposedToShutdown: engine.exposedToShutdown,
     });
-    state.track(current, 2 * scanIntervalMs);
+    state.track(current);
     engine.onUpdate(() => guard(() => reporter.update()));
     reporter.update();
     return { ...reading, readings: () => reporter.readings() };

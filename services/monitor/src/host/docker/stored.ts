@@ -26,6 +26,7 @@ export const containerRunsFile: StateDeclaration<StoredRuns> = {
   name: 'container-runs.json',
   maxBytes: 1_024 * 1_024,
   content: 'ends of containers',
+  hasMeasurements: true,
   schema: object(
     {
       bootId: text,

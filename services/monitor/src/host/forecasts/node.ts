@@ -17,7 +17,7 @@ import { Disks } from './disks.js';
 import { storageGraph, withOneForecast } from './findings.js';
 import { InterfaceErrors } from './interface-errors.js';
 import { openFileCounter, ProcessLimits, processScanIntervalMs } from './process-limits.js';
-import { onMonotonicClock, onWallClock, peaksFile, peaksSaveIntervalMs } from './stored-peaks.js';
+import { onMonotonicClock, onWallClock, peaksFile } from './stored-peaks.js';
 import { maxShares, TimeLeft } from './time-left.js';
 
 export const resourcesFeature: Feature<typeof consumerSettings> = {
@@ -25,7 +25,7 @@ export const resourcesFeature: Feature<typeof consumerSettings> = {
   start: async ({ settings: { consumers }, machine, clock, scheduler, state }): Promise<RunningFeature> => {
     const peaks = await state(peaksFile);
     const timeLeft = new TimeLeft(onMonotonicClock(peaks.loaded ?? [], clock.now()));
-    peaks.track(() => onWallClock(timeLeft.peaks(), clock.now()), peaksSaveIntervalMs);
+    peaks.track(() => onWallClock(timeLeft.peaks(), clock.now()));
     const processLimits = new ProcessLimits(machine, openFileCounter(machine), consumers !== 'false');
     processLimits.scan();
     scheduler.every(

@@ -16,10 +16,9 @@ export const peaksFile: StateDeclaration<readonly Peak[]> = {
   name: 'peaks.json',
   maxBytes: 1_024 * 1_024,
   content: 'peaks of the resources of this machine',
+  hasMeasurements: true,
   schema: stored.list(stored.object({ resource: stored.text, share: stored.number, atMs: stored.number })),
 };
-
-export const peaksSaveIntervalMs = 60 * 60_000;
 
 export function onMonotonicClock(peaks: readonly Peak[], { monotonicMs, wallMs }: Now): Peak[] {
   return peaks.map((peak) => ({ ...peak, atMs: monotonicMs - Math.max(0, wallMs - peak.atMs) }));

@@ -22,7 +22,6 @@ interface ClusterChanges<Report = WorkloadReport> {
 
 /** The newest reports are stored up to this size, which holds a rollout of each of 1,000 workloads. */
 const maxReportBytes = 400_000;
-const saveIntervalMs = 5 * 60_000;
 /** The records of the watchers arrive together, and are read once. */
 const batchMs = 1_000;
 
@@ -40,6 +39,7 @@ export const workloadChangesFile: StateDeclaration<ClusterChanges, ClusterChange
   name: 'workload-changes.json',
   maxBytes: 2 ** 20,
   content: 'changes of workloads',
+  hasMeasurements: true,
   schema: stored.object({ scope: stored.text, reports: stored.list(stored.text) }),
   toStored: ({ scope, reports }) => {
     let bytes = 0;
@@ -65,7 +65,7 @@ export async function openChangeLog(context: FeatureContext & Needs<'handOver'>,
   };
   const state = await context.state(workloadChangesFile);
   if (state.loaded !== null) adopt([state.loaded]);
-  state.track(current, saveIntervalMs);
+  state.track(current);
   context.handOver(ofCluster(workloadChangesFile, scope), { current, adopt });
 
   let batch: Task | undefined;

@@ -5,7 +5,6 @@ import type { FeatureContext } from '../../core/feature/feature.js';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { recentStalls, type Stall, stallLimits, stallsKind } from '../../records/stalls.js';
 
-const saveIntervalMs = 60_000;
 /**
  * Short stalls that add up to `minLostMs` within the window are published as one stall, with the length of the longest. An
  * idle node has few timers, and so measures only about a quarter of the time that it loses in short stalls.
@@ -24,6 +23,7 @@ export const stallsFile: StateDeclaration<readonly Stall[]> = {
   name: 'stalls.json',
   maxBytes: 4_096,
   content: 'stalls of the process',
+  hasMeasurements: true,
   schema: stored.list(
     stored.object({ atMs: stored.time, durationMs: { type: 'integer', minimum: 0, maximum: stallLimits.maxMs } }),
   ),
@@ -51,7 +51,7 @@ export async function watchStalls(
     stalls = [...stalls, { atMs: Math.floor(wallMs), durationMs }].slice(-stallLimits.maxPublished);
     publish(stallsKind, stalls, { isUrgent });
     // A node that has never stalled has no file.
-    if (!isTracked) saved.track(() => stalls, saveIntervalMs);
+    if (!isTracked) saved.track(() => stalls);
     isTracked = true;
   });
 }

@@ -20,6 +20,8 @@ type History = Record<SpanName, Slot[]> &
     calendar?: Slot[];
     /** The Unix time since which this node has known the check. Absent in the files of releases up to 0.8.0. */
     sinceMs?: number;
+    /** The Unix time up to which this node has counted a site that only its own machine serves. Absent for other sites. */
+    ownUntilMs?: number;
   };
 export type Histories = Map<string, History>;
 
@@ -30,6 +32,7 @@ const spans: Readonly<Record<SpanName, { readonly slotSeconds: number; readonly 
   year: { slotSeconds: 14 * 86_400, count: 26 },
 };
 const calendarMonths = 13;
+const maxTimeOffMs = 366 * 86_400_000;
 /** A removed check keeps its history until this many checks have one. */
 const maxHistories = 3 * maxChecks;
 
@@ -39,10 +42,11 @@ export const availabilityFile: StateDeclaration<Histories, (History & { name: st
   name: 'check-availability.json',
   maxBytes: 2 ** 20,
   content: 'availability of checks',
+  hasMeasurements: true,
   schema: stored.list(
     stored.object(
       { name: stored.text, day: slotList, month: slotList, year: slotList },
-      { calendar: slotList, served: slotList, sinceMs: stored.time },
+      { calendar: slotList, served: slotList, sinceMs: stored.time, ownUntilMs: stored.time },
     ),
   ),
   toStored: (histories) => {
@@ -104,6 +108,33 @@ export class Availability {
       for (const span of spanNames) addTo(history, span, indexAt(span, startMs), totals);
       startMs = endMs;
     }
+  }
+
+  /** Notes up to when a site has been counted while only this machine serves it. Null ends that state. */
+  noteOwnSite(name: string, untilMs: number | null): void {
+    const history = this.histories.get(name);
+    if (history === undefined) return;
+    if (untilMs === null) delete history.ownUntilMs;
+    else history.ownUntilMs = Math.max(0, Math.round(untilMs));
+  }
+
+  /**
+   * Counts the time between two boots as down for each site that only this machine serves, and returns these periods.
+   * Call this method at the start, before the peers fill that time.
+   */
+  countTimeOff(bootAtMs: number): Map<string, Period> {
+    const periods = new Map<string, Period>();
+    for (const [name, { ownUntilMs, day }] of [...this.histories]) {
+      this.noteOwnSite(name, null);
+      // A boot after more than a year is rather a clock that was wrong.
+      if (ownUntilMs === undefined || bootAtMs <= ownUntilMs || bootAtMs - ownUntilMs > maxTimeOffMs) continue;
+      // Release 0.9.0 keeps the field as it is, while it counts on.
+      if (day.some(([index]) => index > indexAt('day', ownUntilMs))) continue;
+      const period = { fromMs: ownUntilMs, untilMs: bootAtMs };
+      this.count(name, period, { before: null, after: 1, durationMs: 0 });
+      periods.set(name, period);
+    }
+    return periods;
   }
 
   /** Returns true once after the history of a check has begun. */

@@ -29,6 +29,7 @@ export const timelinesFile: StateDeclaration<SpansBySite, readonly StoredTimelin
   name: 'site-timelines.json',
   maxBytes: 2 ** 20,
   content: 'timelines of sites',
+  hasMeasurements: true,
   schema: stored.list(stored.object({ name: stored.text, spans: stored.list(spanSchema) })),
   toStored: (timelines) => {
     let bytes = 0;
@@ -53,7 +54,6 @@ function toSpan(span: StoredSpan): Span {
   return { ...span, harms: new Map(Object.entries(span.harms)) };
 }
 
-/** The timelines change all the time, so they are saved only when the node stops. After a crash, the peers have them. */
 export async function keepTimelines(
   context: FeatureContext & Needs<'handOver'>,
   timelines: SiteTimelines,

@@ -180,6 +180,7 @@ export const checksFeature: Provider<typeof settings, OwnNeeds, Offers> = {
       saved: savedVotes,
       savedAvailability: await context.state(availabilityFile),
     });
+    checks.countTimeOff(context.machine.uptimeMs());
     const { availability } = checks;
     context.handOver(availabilityFile, {
       current: () => availability.histories,

@@ -26,6 +26,7 @@ import type { PublicSites } from '../entrances/public-sites.js';
 import { VerdictMemory } from './verdict-memory.js';
 import { type EarlierVote, Prober, type CheckProberOptions } from './prober.js';
 import { probeFromSide } from './own-line.js';
+import { isServedOnlyHere } from './own-sites.js';
 import { type Side, sideOf } from '../../records/side.js';
 import { RaisedRates } from './raised-rates.js';
 import {
@@ -45,7 +46,6 @@ import { OwnDelay } from '../../core/verdicts/own-delay.js';
 import type { SavedVotes } from './saved-votes.js';
 import { SiteTimelines } from './site-timelines.js';
 import { SteadyVotes } from './steady-votes.js';
-import { slotMs } from '../../platform/probes/strip.js';
 import { hasSeveralDomains, isCutOff } from './uplink.js';
 import { findQuality, findVote, type CheckVerdict, roundMsOf, verdictsOf } from './verdicts.js';
 
@@ -78,7 +78,6 @@ const batchMs = 250;
 const uplinkTestMs = 300_000;
 const newWarningMs = 180_000;
 const maxSubjectsBelow = 2_000;
-const availabilitySaveMs = 3_600_000;
 
 export class OwnChecks {
   readonly #options: OwnChecksOptions;
@@ -165,6 +164,14 @@ export class OwnChecks {
     publish(votesKind, { ...saved, votes });
   }
 
+  /** Counts the time for which this machine was off. The result is saved at once, since the next boot may follow soon. */
+  countTimeOff(uptimeMs: number): void {
+    const { wallMs } = this.#options.clock.now();
+    if (!this.timelines.countTimeOff(Math.round(wallMs - uptimeMs), wallMs)) return;
+    this.#trackAvailability();
+    void this.#options.savedAvailability.save();
+  }
+
   get isProbing(): boolean {
     return this.#prober.size > 0;
   }
@@ -196,7 +203,7 @@ export class OwnChecks {
     this.#side = sideOf(view);
     this.memory.update(verdicts, now.monotonicMs);
     const listed = verdicts.slice(0, maxChecks + maxListedEntrances);
-    this.timelines.update(listed, view, now);
+    this.timelines.update(listed, view, now, (verdict) => isServedOnlyHere(verdict, view));
     if (verdicts.length > 0) this.#trackAvailability();
     // Save a new check at once, so that this node knows after a power cut which time it has missed.
     if (this.availability.takeHasNewCheck()) void this.#options.savedAvailability.save();
@@ -444,25 +451,22 @@ export class OwnChecks {
     this.#options.publish(checkQualityKind, worstFirst, { isUrgent });
   }
 
-  /** Saves the availability every hour, from the first check on. */
+  /** Saves the availability from the first check on. */
   #trackAvailability(): void {
     if (this.#isAvailabilityTracked) return;
     this.#isAvailabilityTracked = true;
-    this.#options.savedAvailability.track(() => this.availability.histories, availabilitySaveMs);
+    this.#options.savedAvailability.track(() => this.availability.histories);
   }
 
   /** Saves the results regularly from the first check on. A node that never probes writes no file. */
   #trackVotes(): void {
     if (!this.#isTracked)
-      this.#options.saved.track(
-        () => ({
-          ...this.#prober.votes(),
-          names: this.names,
-          qualities: this.#prober.qualities(),
-          passes: this.#prober.lastPasses(() => true),
-        }),
-        slotMs,
-      );
+      this.#options.saved.track(() => ({
+        ...this.#prober.votes(),
+        names: this.names,
+        qualities: this.#prober.qualities(),
+        passes: this.#prober.lastPasses(() => true),
+      }));
     this.#isTracked = true;
   }
 }

@@ -28,6 +28,7 @@ export const votesFile: StateDeclaration<SavedVotes, StoredVotes> = {
   name: 'checks.json',
   maxBytes: 65_536,
   content: 'results of checks',
+  hasMeasurements: true,
   schema: stored.object(
     { names: stored.list(stored.text), votes: stored.text },
     { qualities: stored.text, passes: stored.text },

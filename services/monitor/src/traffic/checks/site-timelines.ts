@@ -64,12 +64,27 @@ export class SiteTimelines {
     const elapsedMs = monotonicMs - (this.#countedUntilMs ?? monotonicMs);
     this.#countedUntilMs = monotonicMs;
     if (elapsedMs <= 0 || elapsedMs > maxStepMs) return;
-    for (const site of this.#sites.values())
+    for (const [name, site] of this.#sites) {
       site.timeline.append({ fromMs: wallMs - elapsedMs, untilMs: wallMs }, site.present);
+      this.#availability.noteOwnSite(name, site.isOwn ? wallMs : null);
+    }
   }
 
-  /** Counts the time since the previous call for the previous evidence, and then applies the present evidence. */
-  update(verdicts: readonly CheckVerdict[], view: View, now: Now): void {
+  /** Shows and counts the time between two boots as down for each site that only this machine serves. Returns true if any was. */
+  countTimeOff(bootAtMs: number, nowMs: number): boolean {
+    const periods = [...this.#availability.countTimeOff(bootAtMs)];
+    this.adopt(
+      [new Map(periods.map(([name, period]) => [name, [{ ...period, probedShare: 1, harms: new Map() }]]))],
+      nowMs,
+    );
+    return periods.length > 0;
+  }
+
+  /**
+   * Counts the time since the previous call for the previous evidence, and then applies the present evidence.
+   * @param isOwn returns true if only the machine of this node serves a site
+   */
+  update(verdicts: readonly CheckVerdict[], view: View, now: Now, isOwn?: (verdict: CheckVerdict) => boolean): void {
     const { monotonicMs, wallMs } = now;
     const previous = this.#previous;
     const side = sideOf(view);
@@ -91,6 +106,7 @@ export class SiteTimelines {
       if (verdict === undefined && !known.has(name))
         site.timeline.append({ fromMs: wallMs - maxStepMs, untilMs: wallMs }, site.present);
       this.#restore(name, site, wallMs);
+      site.isOwn = verdict !== undefined && isOwn?.(verdict) === true;
       if (verdict !== undefined) site.applyVerdict(verdict, wallMs, side);
       site.counted.apply(counters.get(name) ?? noCounters, view, wallMs);
     }
@@ -133,8 +149,11 @@ export class SiteTimelines {
   }
 
   #keepUnlisted(former: ReadonlyMap<string, Site>): void {
-    for (const [name, { timeline }] of former)
-      if (!this.#sites.has(name) && !name.startsWith(requestSubjectPrefix)) this.#unlisted.set(name, timeline.spans);
+    for (const [name, { timeline }] of former) {
+      if (this.#sites.has(name) || name.startsWith(requestSubjectPrefix)) continue;
+      this.#unlisted.set(name, timeline.spans);
+      this.#availability.noteOwnSite(name, null);
+    }
   }
 
   spansOf(name: string, nowMs: number): SiteSpan[] {
@@ -151,6 +170,8 @@ export class SiteTimelines {
 class Site {
   readonly timeline: Timeline;
   readonly counted: CountedHarm;
+  /** True if only the machine of this node serves the site. */
+  isOwn = false;
   #probedShare: number | null = null;
   #downCount = 0;
   /** The last outage that this node has counted without hearing the other side of a split. */

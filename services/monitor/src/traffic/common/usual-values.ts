@@ -27,7 +27,6 @@ export interface UsualSource<Usual, Published> {
 
 export const maxUsualValues = 2_000;
 const keptMs = 7 * 86_400_000;
-const saveIntervalMs = 30 * 60_000;
 
 /** Resolves to a function that returns what any node of the cluster has learned about a name. */
 export async function openUsualValues<Usual, Published>(
@@ -47,7 +46,7 @@ export async function openUsualValues<Usual, Published>(
   };
   const state = await context.state(file);
   note(state.loaded ?? []);
-  state.track(current, saveIntervalMs);
+  state.track(current);
   context.handOver(ofCluster(file, scope), {
     current,
     adopt: (copies) => {

@@ -44,8 +44,6 @@ const settings = {
   ...workloadSettings,
 } as const;
 
-const saveIntervalMs = 60_000;
-
 export const dependenciesFeature: Feature<typeof settings, Needs<'lookForCause' | 'probes' | 'dial'>> = {
   settings,
   start: async (context): Promise<RunningFeature> => {
@@ -96,6 +94,6 @@ async function restoreHostEnds(
   saved.track(() => {
     const { closed, hung } = ends.ports;
     return { edges: ends.edges.save(), closedPorts: closed, ...(hung.length > 0 && { hungPorts: hung }) };
-  }, saveIntervalMs);
+  });
   return ends;
 }

@@ -16,7 +16,6 @@ import { byUrgency, isFailing } from '../../records/used-ports.js';
 import { ServiceNames } from './service-names.js';
 import { namespaceEdgesFile } from './stored.js';
 
-const saveIntervalMs = 60_000;
 const republishMs = 1_000;
 
 /** @param daemonSet the DaemonSet of the nodes, as `namespace/name` */
@@ -77,7 +76,7 @@ export async function learnPodEdges(
   const learner = new NamespaceOwners(context, source, saved.loaded?.owners ?? [], publishEdges);
   // A restart withdraws the published edges, without which no fault of this machine's pods can be explained.
   if (saved.loaded !== null) context.scheduler.after(republishMs, () => learner.tick().then(publishEdges));
-  saved.track(() => ({ owners: learner.save() }), saveIntervalMs);
+  saved.track(() => ({ owners: learner.save() }));
   return {
     lookForCause: (subjects) => {
       for (const { type, name } of subjects) if (type === 'workload') learner.lookForCause(name);

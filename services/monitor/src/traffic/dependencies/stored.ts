@@ -30,6 +30,7 @@ export const dependenciesFile: StateDeclaration<{
   name: 'dependencies.json',
   maxBytes: 524_288,
   content: 'servers that this machine uses',
+  hasMeasurements: true,
   schema: stored.object(
     { edges: edgesSchema({ type: 'string', pattern: '^[0-9a-f.:]+$' }) },
     {
@@ -44,6 +45,7 @@ export const namespaceEdgesFile: StateDeclaration<{ readonly owners: readonly Sa
   name: 'namespace-edges.json',
   maxBytes: 4_194_304,
   content: 'services that the pods or containers of this machine use',
+  hasMeasurements: true,
   schema: stored.object({
     owners: stored.list(stored.object({ owner: stored.text, edges: edgesSchema(stored.text) })),
   }),

@@ -33,8 +33,6 @@ import { Baselines, usualWaitsFile } from './saved-waits.js';
 import { withTrails } from './trail.js';
 import { openWorkloadWaits, publishWorkloadWaits } from './workload-waits.js';
 
-const saveIntervalMs = 15 * 60_000;
-
 const settings = {
   ...logSettings,
   ...consumerSettings,
@@ -55,7 +53,7 @@ export const examinationFeature: Feature<typeof settings, Needs<'handOver' | 'fi
       scope === undefined ? undefined : await openWorkloadWaits(context, scope),
     );
     if (scope !== undefined) publishWorkloadWaits(context, baselines);
-    saved.track(() => baselines.toSaved(context.clock.now().wallMs), saveIntervalMs);
+    saved.track(() => baselines.toSaved(context.clock.now().wallMs));
     const examiner = new Examiner(context, logs ? startLogJudge(context, showsNames) : null, showsNames, baselines);
     wakeForLateEdges(context, examiner);
     return {

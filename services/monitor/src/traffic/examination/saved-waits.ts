@@ -24,6 +24,7 @@ export const usualWaitsFile: StateDeclaration<SavedWaits> = {
   name: 'usual-waits.json',
   maxBytes: 2_097_152,
   content: 'usual waits of the services of this machine',
+  hasMeasurements: true,
   schema: stored.object({ places: stored.list(stored.object({ place: stored.text, edges: stored.list(edgeSchema) })) }),
 };
 

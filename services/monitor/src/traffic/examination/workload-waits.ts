@@ -16,6 +16,7 @@ export const workloadWaitsFile: StateDeclaration<readonly UsualValue<readonly Po
   name: 'workload-waits.json',
   maxBytes: 2 ** 20,
   content: 'usual waits of the workloads of the cluster',
+  hasMeasurements: true,
   schema: stored.list(
     stored.object({
       name: stored.text,

@@ -98,7 +98,6 @@ const publicationMs = { trouble: stepMs, alarm: 60_000, watched: 60_000, usual: 
 /** After a fault below a site, the counts show for this time whether visitors are harmed. */
 const troubleMs = 5 * 60_000;
 const uncountedSubject = 'real requests of probed sites';
-const saveIntervalMs = 30 * 60_000;
 
 export const requestsFeature: Feature<typeof settings, OwnNeeds> = {
   settings,
@@ -158,7 +157,7 @@ class Counting {
   #stepCount = 0;
   #hasHadRouter = false;
   #troubleUntilMs = Number.NEGATIVE_INFINITY;
-  #savedAtMs: number | undefined;
+  #isTracked = false;
   #published = { atMs: Number.NEGATIVE_INFINITY, alarms: '', states: '' };
 
   constructor(context: Context, scope: string, finder: RouterFinder | null, saved: State<readonly SavedCounter[]>) {
@@ -223,7 +222,7 @@ class Counting {
     const heldText = held === undefined ? null : `no site is known for the counter ${held}`;
     noteBlindSpot(context, 'failing requests without a site', heldText, 'requests-unattributed');
     // A node that has never had a counter publishes and saves nothing.
-    if (all.length === 0 && this.#savedAtMs === undefined) return;
+    if (all.length === 0 && !this.#isTracked) return;
     this.series.update(all, nowMs);
     this.#publish(isProbeFailing);
   }
@@ -259,11 +258,9 @@ class Counting {
       this.#published = { atMs: monotonicMs, alarms, states };
     }
     // A node that has never counted a request keeps no file.
-    if (this.#savedAtMs === undefined) this.#saved.track(() => this.counters.saved);
-    this.#savedAtMs ??= monotonicMs;
-    if (!isUrgent && monotonicMs - this.#savedAtMs < saveIntervalMs) return;
-    this.#savedAtMs = monotonicMs;
-    void this.#saved.save();
+    if (!this.#isTracked) this.#saved.track(() => this.counters.saved);
+    if (isUrgent) void this.#saved.save();
+    this.#isTracked = true;
   }
 }
 

@@ -28,6 +28,7 @@ export const requestsFile: StateDeclaration<readonly SavedCounter[]> = {
   name: 'requests.json',
   maxBytes: 8 * 1_024 * 1_024,
   content: 'usual answers of the sites of this machine',
+  hasMeasurements: true,
   schema: stored.list(
     stored.object(
       {

@@ -19,6 +19,7 @@ export const usualSharesFile: StateDeclaration<readonly UsualShares[]> = {
   name: 'usual-requests.json',
   maxBytes: 2 ** 20,
   content: 'usual answers of the sites of the cluster',
+  hasMeasurements: true,
   schema: stored.list(
     stored.object({
       name: stored.text,

@@ -34,8 +34,9 @@ export class VirtualMachine {
     this.wallMs = wallMs;
   }
 
-  /** Starts or restarts the history on the same file. Unsaved values are lost, as in a power cut. */
+  /** Starts or restarts the history on the same file. The previous run saves first. */
   async start(): Promise<LongHistory> {
+    await this.#history?.save();
     this.records.clear();
     this.#recorder = new SeriesRecorder();
     this.#history = await LongHistory.open({

@@ -25,14 +25,6 @@ beforeEach(async () => {
 });
 
 describe('the file', () => {
-  it.each([5, 35, 115])('loses only values of the newest interval in a power cut at its minute %i', async (minute) => {
-    machine.run(4 * hourMs - 60_000, 60_000, () => cpu(0.25));
-    machine.run(minute * 60_000, 60_000, () => cpu(0.5));
-    history = await machine.start();
-    machine.wallMs = startMs + 6 * hourMs;
-    expect(meansOf(history.recap('month'))).toEqual([0.25, 0.25, 0.5]);
-  });
-
   it('lets a restarted node continue the mean of the open day', async () => {
     machine.run(18 * hourMs, hourMs / 4, () => cpu(0.2));
     await history.save();

@@ -22,6 +22,7 @@ export const longHistoryFile = {
   name: 'history-long',
   maxBytes: 524_288,
   content: 'long history of this machine',
+  hasMeasurements: true,
 } as const;
 
 /**
@@ -29,11 +30,6 @@ export const longHistoryFile = {
  * from the shorter, more recent histories.
  */
 const publishPeriodsMs: Readonly<Record<LongSpan, number>> = { month: 4 * hourMs, year: 7 * 24 * hourMs };
-/**
- * How often the long-term history is saved. Saves coincide with the ends of its two-hour intervals, so a power cut
- * never loses a completed interval.
- */
-const savePeriodMs = hourMs / 2;
 /**
  * Nodes publish their month-long and year-long history only in small networks. Publishing starts below one node count
  * and stops above a higher count, so that it does not flap.
@@ -62,7 +58,6 @@ export class LongHistory {
    * in which each was last published.
    */
   readonly #publishedPeriods = new Map<LongSpan, number>();
-  #savedPeriod: number;
 
   /** Opens the month and year of history. Never rejects: without a readable file, the history starts empty. */
   static async open(options: LongHistoryOptions): Promise<LongHistory> {
@@ -70,12 +65,12 @@ export class LongHistory {
   }
 
   private constructor(options: LongHistoryOptions, saved: SavedHistory | null) {
-    const { monotonicMs, wallMs } = options.clock.now();
+    const { monotonicMs } = options.clock.now();
     this.#options = options;
     this.#recorder = saved?.recorder ?? new LongRecorder();
     this.#isShared = saved?.isShared ?? false;
     this.#startedAtMs = monotonicMs;
-    this.#savedPeriod = Math.floor(wallMs / savePeriodMs);
+    options.file.keepSaved?.(() => this.#format());
   }
 
   /** Adds one measurement to the long-term history. `custom` lists the custom metrics that the user wants recorded. */
@@ -84,7 +79,6 @@ export class LongHistory {
     this.#recorder.selectCustom(custom);
     this.#recorder.update(readings, now);
     this.#publishIfDue(now);
-    if (Math.floor(now.wallMs / savePeriodMs) !== this.#savedPeriod) void this.save();
   }
 
   /** Takes over the month or year of history from an earlier node of the same name. */
@@ -105,9 +99,11 @@ export class LongHistory {
 
   /** Writes the history to its file. Never rejects. */
   save(): Promise<void> {
-    this.#savedPeriod = Math.floor(this.#options.clock.now().wallMs / savePeriodMs);
-    const payload = Buffer.concat([Uint8Array.of(Number(this.#isShared)), this.#recorder.encode()]);
-    return this.#options.file.write(serializeHistory(payload));
+    return this.#options.file.write(this.#format());
+  }
+
+  #format(): string {
+    return serializeHistory(Buffer.concat([Uint8Array.of(Number(this.#isShared)), this.#recorder.encode()]));
   }
 
   /**

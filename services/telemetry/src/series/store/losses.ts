@@ -27,6 +27,7 @@ export const lossesFile: StateDeclaration<SavedLosses> = {
   name: 'series-losses.json',
   maxBytes: 1_048_576,
   content: 'times in which series are incomplete',
+  hasMeasurements: true,
   schema: stored.object({
     cuts: stored.list(stored.object({ metric: stored.text, fromMs: stored.time, untilMs: stored.time })),
     interruptions: stored.list(stored.object({ source: stored.text, fromMs: stored.time, toMs: stored.time })),

@@ -25,7 +25,7 @@ it('a value keeps four digits, and a count below 10,000 stays exact', () => {
   ]);
 });
 
-it('a restart loses nothing, and a power cut less than five minutes, at each resolution', async () => {
+it('a restart loses nothing, and a power cut only the open minute, at each resolution', async () => {
   const machine = await new VirtualStore().start();
   await machine.run(40, () => [usage('db', 100)]);
   await machine.run(0.5, () => [usage('db', 900)]);
@@ -37,9 +37,9 @@ it('a restart loses nothing, and a power cut less than five minutes, at each res
 
   const syncs = machine.disk.syncs;
   await machine.run(39.5, () => [usage('db', 200)]);
-  expect(machine.disk.syncs - syncs).toBeLessThanOrEqual(10);
+  expect(machine.disk.syncs - syncs).toBeLessThanOrEqual(40);
   await machine.start();
-  expect((await machine.values(1, 80))['db']?.slice(41, 76)).toEqual(Array(35).fill(200));
+  expect((await machine.values(1, 80))['db']?.slice(41, 79)).toEqual(Array(38).fill(200));
 });
 
 it('a new, paused or deleted series shows only its own values, at each resolution and after a restart', async () => {

@@ -12,8 +12,6 @@ import type { StepValues } from './step-totals.js';
 export const maxSeries = 2_000;
 export const seriesFiles = { name: 'series-0', maxBytes: fileBytes, content: 'series of this machine' } as const;
 
-/** With the open minute, a power cut loses less than five minutes. */
-const minutesPerSave = 4;
 /** All files together take at most this share of the room that they and the free space make up. */
 const maxDiskShare = 1 / 3;
 const retryMs = 10 * minuteMs;
@@ -69,7 +67,6 @@ export class SeriesStore {
   #surveyedAtMs: number | null = null;
   /** The Unix time of the last measurement. */
   #wallMs = 0;
-  #minutesSinceSave = 0;
   #refusal: StoreObstacles['refusal'] = null;
   #openError: string | null = null;
   #saveError: string | null = null;
@@ -193,11 +190,10 @@ export class SeriesStore {
       if (latest !== null && latest.heldUntilMs > nowMs && !file.hasValueInMinute(entry))
         file.add(entry, latest.value, 60);
     for (const file of this.#files.values()) file.closeMinute();
-    if (this.#minute !== 0 && ++this.#minutesSinceSave >= minutesPerSave) void this.#save();
+    if (this.#minute !== 0) void this.#save();
   }
 
   #save(): Promise<void> {
-    this.#minutesSinceSave = 0;
     return (this.#work = this.#work.then(async () => {
       let saveError: string | null = null;
       for (const file of this.#files.values()) await file.save().catch((error: unknown) => (saveError = codeOf(error)));

@@ -14,8 +14,6 @@ import { containerLinkGraph, goneContainers } from './links.js';
 import type { ContainerSource } from './source.js';
 import { derived } from '@starling/telemetry/records/derived';
 
-const saveIntervalMs = 60_000;
-
 /** Every node reads the links, also a node that learns nothing itself. */
 export const containerLinksFeature: Feature = {
   start: () => ({ findings: derived(goneContainers), graph: containerLinkGraph }),
@@ -33,6 +31,6 @@ export async function learnAboutContainers(
   const owners: NamespaceOwners = new NamespaceOwners(context, source, saved.loaded?.owners ?? [], () =>
     watcher.publishContainers(owners.edges()),
   );
-  saved.track(() => ({ owners: owners.save() }), saveIntervalMs);
+  saved.track(() => ({ owners: owners.save() }));
   return owners;
 }
