@@ -57,6 +57,21 @@ it('a broken path is one message, which neither a restart nor a closed log resol
   expect(report.figures).toContainEqual({ label: 'Failed requests', value: expect.stringMatching(/^\d+ of [\d,]+$/) });
 });
 
+it('the requests that visitors give up count as failed, in the text, the chart and the counter', async () => {
+  const shop: SiteTraffic = { perSecond: 3, brokenShare: 1, brokenStatus: 499 };
+  const fleet = await startHost('nginx', { 'shop.example': shop });
+  const { checks } = await fleet.api('listChecks');
+  expect(checks[0]?.requests?.text).toContain('100 % fail');
+  const [all, failed] = [await lastRateOf('requests'), await lastRateOf('failed_requests')];
+  expect([all > 1, failed]).toEqual([true, all]);
+  expect(await fleet.metrics()).toMatch(/^starling_site_failed_requests_total\{site="shop\.example"\} \d{3}$/m);
+
+  async function lastRateOf(name: string): Promise<number> {
+    const { lines } = await fleet.api('getSeries', { query: { metric: `starling.site.${name}`, from: '3m' } });
+    return lines[0]?.values.at(-2) ?? 0;
+  }
+});
+
 it('a closed log is a loss that can end, although the log of a location is never counted', async () => {
   const prepare = (machine: Machine): void => {
     countRequests(machine, 'nginx', { 'shop.example': { perSecond: 0 } });

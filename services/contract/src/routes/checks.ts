@@ -40,7 +40,11 @@ const totals = object({
 const ratio = { type: ['number', 'null'] } as const;
 const requests = object({
   perMinute: { type: 'number' },
-  failedRatio: { ...ratio, description: 'Share of the answers with a status from 500 on; null without requests' },
+  failedRatio: {
+    ...ratio,
+    description:
+      'Share of the requests with a status from 500 on, or whose visitor stopped waiting; null without requests',
+  },
   slowRatio: { ...ratio, description: 'Share of the answers that took over `slowAfterSeconds`; null if unknown' },
   slowAfterSeconds: { type: ['number', 'null'] },
   meanSeconds: { type: ['number', 'null'], description: 'Mean duration of the answers; null if unknown' },

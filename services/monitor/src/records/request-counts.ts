@@ -64,6 +64,7 @@ export interface CountedRequests {
   /** The length of the recent time that the following counts cover. */
   readonly seconds: number;
   readonly requests: number;
+  /** The requests with a status from 500 on, and the requests whose visitors stopped waiting. */
   readonly failed: number;
   /** The number of requests whose duration is known. */
   readonly timed: number;

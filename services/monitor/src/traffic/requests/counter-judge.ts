@@ -1,7 +1,7 @@
 /** Applies the rule to the counts of one counter, and remembers what is usual for that counter (platform/learning.ts). */
 import { acceptedAfterMs, provisionalMs } from '../../platform/learning.js';
 import { type Alarm, type CountedRequests, type Sign, signs, sumOf } from '../../records/request-counts.js';
-import { addCounts, type Counts, noCounts, stepMs } from './counts.js';
+import { addCounts, badAnswersOf, type Counts, noCounts, stepMs } from './counts.js';
 import {
   type EvidenceState,
   type EvidenceStep,
@@ -265,7 +265,8 @@ export class CounterJudge {
   }
 
   describe(nowMs: number): Omit<CountedRequests, 'name' | 'sites' | 'unit' | 'slowAfterMs'> {
-    const { requests, failed, timed, slow, durationMs } = sumOfSteps(this.#window);
+    const counts = sumOfSteps(this.#window);
+    const { requests, timed, slow, durationMs } = counts;
     const rise = this.rejections.riseAt(nowMs);
     const usualOfRises = this.rejections.usualShares;
     const usualOf = (sign: Sign): number => shareOf(this.#evidence[sign].usual);
@@ -273,7 +274,7 @@ export class CounterJudge {
       state: this.#stateAt(nowMs),
       seconds: Math.round(secondsOf(this.#window)),
       requests,
-      failed,
+      failed: badAnswersOf(counts),
       timed,
       slow,
       meanMs: timed === 0 ? 0 : Math.round(durationMs / timed),
@@ -364,10 +365,6 @@ function rateOf(steps: readonly CountedStep[], answersOf: (counts: Counts) => nu
 
 function secondsOf(steps: readonly CountedStep[]): number {
   return sumOf(steps, ({ seconds }) => seconds);
-}
-
-function badAnswersOf({ failed, left }: Counts): number {
-  return failed + left;
 }
 
 function goodAnswersOf({ requests, failed, rejected, left }: Counts): number {

@@ -100,6 +100,11 @@ export function noCounts(): Counts {
   };
 }
 
+/** A visitor who has stopped waiting has had no answer, so the request has failed too. */
+export function badAnswersOf({ failed, left }: Pick<Counts, 'failed' | 'left'>): number {
+  return failed + left;
+}
+
 export function addCounts(sum: Counts, more: Readonly<Counts>): Counts {
   for (const name of Object.keys(sum) as (keyof Counts)[]) sum[name] = (sum[name] ?? 0) + (more[name] ?? 0);
   return sum;

@@ -3,7 +3,7 @@ import { groupBy } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/http';
 import type { SeriesMetric, SeriesReading } from '@starling/telemetry/series/series';
 import { sumOf } from '../../records/request-counts.js';
-import { stepMs } from './counts.js';
+import { badAnswersOf, type Counts, stepMs } from './counts.js';
 import type { OwnCounter } from './own-counters.js';
 
 const unknownMs = 3 * 60_000;
@@ -13,7 +13,11 @@ const maxSitesLength = 200;
 
 const measures = [
   { count: 'requests', name: 'requests', help: 'Requests to a site that the routers of this machine have counted' },
-  { count: 'failed', name: 'failed_requests', help: 'Requests to a site that got a status from 500 on' },
+  {
+    count: 'failed',
+    name: 'failed_requests',
+    help: 'Requests to a site that got a status from 500 on, or whose visitor stopped waiting',
+  },
   {
     count: 'slow',
     name: 'slow_requests',
@@ -22,6 +26,10 @@ const measures = [
 ] as const;
 
 type Measure = (typeof measures)[number];
+
+function countOf(counts: Counts, { count }: Measure): number {
+  return count === 'failed' ? badAnswersOf(counts) : counts[count];
+}
 
 /** Returns the counters that know a measure, by the name of their site. */
 function bySite(counters: readonly OwnCounter[], { count }: Measure): [string, readonly OwnCounter[]][] {
@@ -49,7 +57,7 @@ export function addRequestMetrics(registry: Registry, counters: () => readonly O
         Object.fromEntries(
           bySite(counters(), measure).map(([site, own]) => [
             site,
-            sumOf(own, ({ judge }) => judge.totals[measure.count]),
+            sumOf(own, ({ judge }) => countOf(judge.totals, measure)),
           ]),
         ),
     });
@@ -79,7 +87,7 @@ export class RequestSeries {
         this.#metrics.set(key, metric);
         const fresh = own.filter(isFresh);
         const rate = sumOf(fresh, ({ judge: { latest } }) =>
-          latest ? latest.counts[measure.count] / latest.seconds : 0,
+          latest ? countOf(latest.counts, measure) / latest.seconds : 0,
         );
         return { metric, value: fresh.length === 0 ? undefined : rate, source: 'requests' };
       }),
