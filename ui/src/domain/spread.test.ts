@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeTrace, hopsAt, mainRoute, type Trace } from './spread.js';
+import { countOthers, describeTrace, hopsAt, mainRoute, type Trace } from './spread.js';
 
 const members = (length: number, labels = {}) => Array.from({ length }, () => ({ labels }));
 
@@ -18,6 +18,11 @@ it('a record has reached all machines only if all have reported', () => {
   expect(describeTrace(trace, 'a', members(3))).toBe('A record of a reaches all machines in 102 ms.');
   expect(describeTrace(trace, 'a', members(4))).toBe('A record of a reaches 2 of the 3 others in 102 ms.');
   expect(describeTrace(trace, 'a', members(3, { 'starling.replica': 'true' }))).toContain('reaches all pods');
+});
+
+it('the curve of arrivals counts the same machines as the sentence', () => {
+  const sampled = { ...trace, isSampled: true, unreported: ['d'] };
+  expect([countOthers(trace, 4), countOthers(trace, 2), countOthers(sampled, 900)]).toEqual([3, 2, 3]);
 });
 
 it('the main route leads to the chosen machine, or else to the last machine and into each place', () => {

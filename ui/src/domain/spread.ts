@@ -66,16 +66,22 @@ export function delayText(seconds: number): string {
   return seconds < 1 ? `${Math.round(1_000 * seconds)} ms` : `${seconds.toFixed(2)} s`;
 }
 
+/** Returns how many machines stand for 100 %. Unless the trace is sampled, that includes the machines that are missing. */
+export function countOthers({ arrivals, unreported, isSampled }: Trace, nodeCount: number): number {
+  return isSampled ? arrivals.length + unreported.length : Math.max(arrivals.length, nodeCount - 1);
+}
+
 /** @param nodes the members that sign or report records */
 export function describeTrace(trace: Trace, originName: string, nodes: readonly Labelled[]): string {
   const noun = nounOfMembers(nodes);
-  const { arrivals, unreported, isSampled } = trace;
+  const { arrivals, isSampled } = trace;
+  const count = countOthers(trace, nodes.length);
   if (arrivals.length === 0) return `No ${noun} has reported the record of ${originName}.`;
   const reached = formatCount(arrivals.length);
   const others = isSampled
-    ? `${reached} of ${formatCount(arrivals.length + unreported.length)} sampled ${noun}s`
-    : arrivals.length >= nodes.length - 1
+    ? `${reached} of ${formatCount(count)} sampled ${noun}s`
+    : arrivals.length === count
       ? `all ${noun}s`
-      : `${reached} of the ${formatCount(nodes.length - 1)} others`;
+      : `${reached} of the ${formatCount(count)} others`;
   return `A record of ${originName} reaches ${others} in ${delayText(totalSeconds(trace))}.`;
 }

@@ -3,7 +3,7 @@ import { computed, type ComputedRef, type Ref, shallowRef, watch } from 'vue';
 import { useIdle } from '@vueuse/core';
 import { isProgram } from '@starling/contract';
 import { fetchTrace } from '../api/rest.js';
-import { describeTrace, type Trace } from '../domain/spread.js';
+import { countOthers, describeTrace, type Trace } from '../domain/spread.js';
 import { nameOf } from '../domain/network-view.js';
 import { useNetwork } from './network.js';
 import { usePage } from './page.js';
@@ -11,6 +11,8 @@ import { usePoll } from './poll.js';
 
 export interface ShownTrace {
   readonly trace: Readonly<Ref<Trace | null>>;
+  /** The number of machines that the trace could have reached. */
+  readonly others: ComputedRef<number>;
   /** The result of the trace, or the reason why there is none. */
   readonly sentence: ComputedRef<string>;
 }
@@ -65,5 +67,6 @@ export function useTrace(origin: () => string | null = () => null): ShownTrace {
     if (nodes.value.length <= 1) return 'The way of a record is measured among nodes, and programs report no arrival.';
     return error.value ?? 'Measuring how a record spreads ...';
   });
-  return { trace, sentence };
+  const others = computed(() => (trace.value === null ? 0 : countOthers(trace.value, nodes.value.length)));
+  return { trace, others, sentence };
 }

@@ -15,6 +15,8 @@ const GossipGraph = defineAsyncComponent(() => import('./GossipGraph.vue'));
 
 const props = defineProps<{
   trace: Trace | null;
+  /** The number of machines that the trace could have reached. */
+  others: number;
   sentence: string;
   mesh: Mesh | null;
   /** The number of nodes whose connections are known. */
@@ -91,7 +93,7 @@ const legend = computed(() => {
           @select="(id) => emit('select', id)"
         />
       </div>
-      <ReachCurve v-else-if="trace !== null" :trace="trace" />
+      <ReachCurve v-else-if="trace !== null" :trace="trace" :others="others" />
       <p class="legend panel-text small secondary" data-testid="graph-legend">{{ legend }}</p>
     </template>
   </section>

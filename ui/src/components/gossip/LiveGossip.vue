@@ -9,7 +9,7 @@ import GossipPanel from './GossipPanel.vue';
 
 const network = useNetwork();
 const page = usePage();
-const { trace, sentence } = useTrace();
+const { trace, others, sentence } = useTrace();
 // The first screen of a large network has a map of the machines already, and gets a curve, which costs far less.
 const { mesh, reporters } = useMesh(() => (network.view.value?.nodes.size ?? 0) <= maxReporters);
 </script>
@@ -19,6 +19,7 @@ const { mesh, reporters } = useMesh(() => (network.view.value?.nodes.size ?? 0) 
     :trace="trace"
     :sentence="sentence"
     :mesh="mesh"
+    :others="others"
     :reporters="reporters"
     @select="(id) => (page.node = id)"
   />

@@ -38,7 +38,7 @@ function select(id: string | null): void {
 }
 
 const origin = ref('');
-const { trace, sentence } = useTrace(() => origin.value || null);
+const { trace, others, sentence } = useTrace(() => origin.value || null);
 const nameOfNode = (id: string | null): string =>
   id === null || network.newest.value === null ? 'unknown' : nameOf(network.newest.value, id);
 const signers = steadyComputed(() =>
@@ -65,6 +65,7 @@ const rows = computed(() => [
       :trace="trace"
       :sentence="sentence"
       :mesh="mesh"
+      :others="others"
       :reporters="reporters"
       :selected="selected"
       is-full-page
@@ -109,7 +110,7 @@ const rows = computed(() => [
           </label>
         </header>
         <template v-if="trace !== null">
-          <ReachCurve :trace="trace" />
+          <ReachCurve :trace="trace" :others="others" />
           <table class="ruled" data-testid="arrivals" :data-origin="nameOfNode(trace.origin)">
             <thead class="small secondary">
               <tr>

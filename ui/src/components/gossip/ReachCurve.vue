@@ -1,20 +1,19 @@
 <script setup lang="ts">
-/** The share of the reporting machines that a record has reached, over the time since its signature. */
+/** The share of the other machines that a record has reached, over the time since its signature. */
 import { computed } from 'vue';
 import { delayText, totalSeconds, type Trace } from '../../domain/spread.js';
 
-const props = defineProps<{ trace: Trace }>();
+const props = defineProps<{ trace: Trace; others: number }>();
 const endSeconds = computed(() => Math.max(0.001, totalSeconds(props.trace)));
-const reporters = computed(() => props.trace.arrivals.length + props.trace.unreported.length);
 const line = computed(() => {
   const steps = props.trace.arrivals.map(
     ({ delaySeconds }, index) =>
-      `H${(96 * delaySeconds) / endSeconds.value}V${100 - (100 * (index + 1)) / reporters.value}`,
+      `H${(96 * delaySeconds) / endSeconds.value}V${100 - (100 * (index + 1)) / props.others}`,
   );
   return `M0 100${steps.join('')}H100`;
 });
 const text = computed(() => {
-  const half = props.trace.arrivals[Math.ceil(reporters.value / 2) - 1];
+  const half = props.trace.arrivals[Math.ceil(props.others / 2) - 1];
   return half === undefined
     ? 'Fewer than half of the machines have reported.'
     : `Half of the machines have it after ${delayText(half.delaySeconds)}.`;
