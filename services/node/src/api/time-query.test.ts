@@ -34,6 +34,14 @@ describe('a time range', () => {
     });
   });
 
+  it('ends before an unfinished step if its end is fixed, so that a link keeps its numbers', () => {
+    const link = { from: '2026-12-22T10:00:00Z', to: '2026-12-22T12:00:20Z' };
+    const stepsAfter = (ms: number): number => readRange(link, 1, nowMs + ms).steps;
+    expect([stepsAfter(0), stepsAfter(3_600_000), readRange({ from: link.from }, 1, nowMs).steps]).toEqual([
+      24, 24, 25,
+    ]);
+  });
+
   it('has longer steps the more series there are, and refuses shorter ones', () => {
     expect(readRange({ from: '24h' }, 1_000, nowMs).stepMs).toBe(1_800_000);
     expect(() => readRange({ from: '24h', step: '5m' }, 1_000, nowMs)).toThrow('Use step=1800s');

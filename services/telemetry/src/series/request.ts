@@ -1,7 +1,7 @@
 /** Turns the parameters of a request to the API into a question, or rejects them with the reason. */
 import { dayMs, eachSeries, rejectRequest as reject, replicaLabel, type RouteHandlers } from '@starling/contract';
 import { encodeUtf8, limits } from '@starling/gossip/format';
-import { readQueryTime } from '../history/query-time.js';
+import { countSteps, isFixedEnd, readQueryTime } from '../history/query-time.js';
 import { type LabelCondition, readFilter, splitMetricId } from './label-filter.js';
 import {
   encodeQuestion,
@@ -110,6 +110,8 @@ export function readValuesQuery(
   );
   // A sum would dip in a step that has just begun, for which only some machines have a value.
   const settledMs = by === 'machine' || machines === 1 ? toMs : Math.max(fromMs + 1, Math.min(toMs, nowMs - settleMs));
+  const range = rangeOf(fromMs, settledMs, points, nowMs);
+  const steps = countSteps(range.fromMs, range.stepMs, { toMs, nowMs, isFixed: isFixedEnd(to) });
   const question: ValuesQuestion = {
     type: 'values',
     // The condition of a rule may name one replica, whose values are stored with the other replicas of its machine.
@@ -118,7 +120,7 @@ export function readValuesQuery(
     ),
     metric,
     grouping,
-    range: rangeOf(fromMs, settledMs, points, nowMs),
+    range: { ...range, steps: Math.min(range.steps, steps) },
     statistic: readChoice('statistic', query.statistic, ['mean', 'max']) ?? 'mean',
     combine: readChoice('combine', query.combine, ['sum', 'mean']),
     limit: grouping.type === 'none' ? 1 : limit,
