@@ -1,6 +1,6 @@
 /** Reads a node's past values from its published 24-hour history (PROTOCOL 4.11) and from its recent live values. */
 import type { MetricInfo, Span } from '@starling/contract';
-import { type Recap, recapSteps } from '../../history/format/recap.js';
+import { type Recap, recapSteps, type RecapValues } from '../../history/format/recap.js';
 import { limits } from '@starling/gossip';
 import type { SampledValues } from './recent-samples.js';
 import { maxCalmGapMs, maxIdleGapMs, type PastValues } from './resample.js';
@@ -13,11 +13,11 @@ export function valuesOf(
   metrics?: ReadonlySet<string>,
 ): ReadonlyMap<string, readonly [PastValues, PastValues]> {
   const hourStepMs = 1_000 * recapSteps.hour.seconds;
-  // Do not let a 5-minute mean fill in a short outage that the finer values of the last hour show as a gap.
-  const isKnownAt = (atMs: number) => {
+  const hourSteps = Math.max(0, ...series.map(({ hour }) => hour.length));
+  // Do not let a 5-minute mean fill in a time for which the finer values of the last hour show an outage or no series.
+  const isKnownAt = (hour: RecapValues, atMs: number): boolean => {
     const ago = 1 + Math.floor((endMs - atMs) / hourStepMs);
-    const isInHour = ago > 0 && series.some(({ hour }) => hour.length >= ago);
-    return !isInHour || series.some(({ hour }) => hour[hour.length - ago] !== undefined);
+    return ago <= 0 || ago > hourSteps || hour[hour.length - ago] !== undefined;
   };
   const wanted = series.filter(({ metric }) => metrics?.has(metric) ?? true);
   return new Map(
@@ -30,7 +30,7 @@ export function valuesOf(
           stepMs: 1_000 * recapSteps.day.seconds,
           means: day,
           maxima: dayMaxima,
-          isKnownAt,
+          isKnownAt: (atMs: number) => isKnownAt(hour, atMs),
         },
       ],
     ]),
