@@ -17,7 +17,7 @@ it.each([
     const read =
       typeof value === 'number' ? [{ metric, value, rank: 'user' as const, sources: ['file cron.prom'] }] : [];
     return counters
-      .beginAtZero(read, [{ ...file, state: value === 'failed' ? 'failed' : 'ok' }])
+      .beginAtZero(read, [{ ...file, state: value === 'failed' ? 'failed' : 'ok' }], 0)
       .map((one) => one.value);
   });
   expect(values).toEqual(expected);

@@ -11,9 +11,15 @@ export class NewCounters {
   readonly #seen = new BoundedMap<string, true>(maxRememberedCounters);
   /** The sources that the previous round could not read whole; null before the first round. */
   #troubledSources: ReadonlySet<string> | null = null;
+  #roundMs = 0;
 
-  /** Returns the measurements of one round. A new counter has the value 0, so that the next round shows its increase. */
-  beginAtZero(measurements: readonly Measurement[], reports: readonly SourceReport[]): Measurement[] {
+  /**
+   * Returns the measurements of one round, with the time of each counter. A new counter has the value 0 at the time of the
+   * previous round, so that the next round shows its increase without a spike.
+   */
+  beginAtZero(measurements: readonly Measurement[], reports: readonly SourceReport[], nowMs: number): Measurement[] {
+    const previousMs = this.#roundMs;
+    this.#roundMs = nowMs;
     const troubled = this.#troubledSources;
     this.#troubledSources = new Set(
       reports.filter(({ state }) => state === 'failed' || state === 'pending').map(sourceId),
@@ -24,7 +30,9 @@ export class NewCounters {
       const wasAbsent = troubled !== null && !sources.some((source) => troubled.has(source));
       const isNew = wasAbsent && !this.#seen.has(metricId(metric));
       this.#seen.set(metricId(metric), true);
-      return isNew && isFirstEvents(value) ? { ...measurement, value: 0 } : measurement;
+      return isNew && isFirstEvents(value)
+        ? { ...measurement, value: 0, readAtMs: previousMs }
+        : { ...measurement, readAtMs: nowMs };
     });
   }
 }

@@ -128,7 +128,10 @@ export function userMetricCollector(
     const read = [...current.values()].flatMap((series) => [...series.values()]);
     // Quantiles get the room in the gossip that the other series leave.
     read.sort((a, b) => Number(isQuantile(a)) - Number(isQuantile(b)));
-    const measurements = [...newCounters.beginAtZero(read, reports), ...derivedCountersOf(read, untyped)];
+    const measurements = [
+      ...newCounters.beginAtZero(read, reports, machine.clock.now().monotonicMs),
+      ...derivedCountersOf(read, untyped),
+    ];
     return { measurements: [...measurements, { metric: droppedUserSeries, value: 0 }], reports };
   };
 }

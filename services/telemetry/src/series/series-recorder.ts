@@ -9,6 +9,7 @@ import { machineSource, type MeasurementGaps, noGaps, type RecordedValue, type S
 
 /** A reading of a collector, or of the hook `series`. */
 interface RecorderInput extends Pick<SeriesReading, 'metric' | 'value'> {
+  readonly readAtMs?: number;
   readonly source?: string;
   readonly sources?: readonly string[] | undefined;
   /** The rank that the collectors give to a reading (measuring/reading.ts). */
@@ -48,7 +49,7 @@ export class SeriesRecorder {
       // The reading of an application is only for the rules. The hook `series` gives the same series with its source.
       if (reading.rank === 'application') continue;
       const series = this.#track(reading, monotonicMs);
-      (update(series, reading.value, monotonicMs) ? values : unknown).push(series);
+      (update(series, reading.value, reading.readAtMs ?? monotonicMs) ? values : unknown).push(series);
       if (reading.isCut === true) cutMetrics.add(reading.metric.name);
       if (reading.isInterrupted ?? hasRestarted(series, reading)) interruptedSources.add(series.source);
     }

@@ -115,7 +115,7 @@ export class Judgement {
     return Number.isFinite(value) || (this.#measure === 'mean' && !reservedName.test(this.metric.name));
   }
 
-  add(value: number, details: ReadingDetails, now: Now): void {
+  add(value: number, details: ReadingDetails & Pick<Reading, 'readAtMs'>, now: Now): void {
     // When this machine's clock jumps, shift the condition's start time by the same amount, so that the condition's age stays
     // correct.
     if (this.#condition !== null && this.#clockSteps !== null) {
@@ -123,7 +123,7 @@ export class Judgement {
       if (stepMs !== 0)
         this.#condition = { ...this.#condition, sinceMs: Math.max(0, this.#condition.sinceMs + stepMs) };
     }
-    const window = this.#record(value, now.monotonicMs);
+    const window = this.#record(value, details.readAtMs ?? now.monotonicMs);
     const measured = this.#measureIn(window, now.wallMs);
     // The result is NaN if one sum overflows to +Infinity and another to -Infinity. Treat NaN as a missing value, so
     // that it cannot resolve a condition.
