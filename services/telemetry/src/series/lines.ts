@@ -1,5 +1,5 @@
 /** Combines series into the lines of a chart. A machine does so for its own series, and the asker for the machines' lines. */
-import { encodeLineName, groupBy, minuteMs, type SeriesMetricInfo } from '@starling/contract';
+import { encodeLineName, groupBy, type SeriesMetricInfo } from '@starling/contract';
 import { encodeUtf8, truncateText } from '@starling/gossip/format';
 import { type Coverage, isWhole, shareOf, unionOf, whole, wholeSpan } from './coverage.js';
 import { type Labels, valueOfLabel } from './label-filter.js';
@@ -46,7 +46,7 @@ export class LineTotals {
   readonly #operation: 'sum' | 'mean' | 'max';
   readonly #isOfPeaks: boolean;
   readonly #range: ValuesQuestion['range'];
-  /** The end of the present minute. A series that still exists covers the rest of its step, which must not weigh. */
+  /** A series that still exists covers the rest of its step, which must not weigh beyond this time. */
   readonly #untilMs: number;
 
   /** @param nowMs the Unix time by the clock of most nodes */
@@ -55,7 +55,7 @@ export class LineTotals {
     this.#operation = combination === 'mean' && question.statistic === 'max' ? 'max' : combination;
     this.#isOfPeaks = question.statistic === 'max';
     this.#range = question.range;
-    this.#untilMs = minuteMs * Math.ceil(nowMs / minuteMs);
+    this.#untilMs = nowMs;
   }
 
   /** Ignores a line without any value. */

@@ -197,15 +197,24 @@ export class SeriesFile {
     for (const { onSaved } of rows) onSaved();
   }
 
-  /** Adds up the rows of the range. */
-  async read(wanted: readonly SlotSeries[], range: StepRange, statistic: Statistic): Promise<StepTotals> {
+  /**
+   * Adds up the rows of the range.
+   * @param measuredAtMs the Unix time of the last measurement
+   */
+  async read(
+    wanted: readonly SlotSeries[],
+    range: StepRange,
+    statistic: Statistic,
+    measuredAtMs: number,
+  ): Promise<StepTotals> {
     const { fromMs, stepMs, steps } = range;
     const totals = new StepTotals(wanted, range, statistic);
     const level = levelOf(range);
     for (const [finer, { open, ring }] of this.#tiers.slice(0, level + 1).entries()) {
       if (open.seconds === 0) continue;
+      const { from, to } = windowOf(open.interval, ring);
       // An open half hour or day ends where the open interval of the finer tier begins.
-      const window = { ...windowOf(open.interval, ring), ...(finer > 0 && { to: open.partsEndMs }) };
+      const window = { from, to: finer > 0 ? open.partsEndMs : Math.min(to, Math.max(from + 1, measuredAtMs)) };
       totals.addRow(this.#rowOf(finer, window), window);
     }
     const { ring } = this.#tiers[level];

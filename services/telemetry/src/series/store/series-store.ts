@@ -166,6 +166,7 @@ export class SeriesStore {
         present.map(({ entry }) => entry),
         range,
         statistic,
+        this.#wallMs,
       );
       present.forEach((series, i) => visit(series, totals.valuesOf(i), totals.firstMeasuredStep));
       if (unmeasured !== undefined) totals.markUnmeasured(unmeasured, this.#wallMs, file === this.#files.get(0));
