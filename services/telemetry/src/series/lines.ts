@@ -97,6 +97,13 @@ export class LineTotals {
     return Math.max(shareOf(coverage, until), 1 / wholeSpan) / shareOf(whole, until);
   }
 
+  /** Returns the time for which the shortest line has existed in a step, up to the present. */
+  shortestMsIn(step: number): number {
+    const { fromMs, stepMs } = this.#range;
+    const shares = [...this.#totals.values()].map(({ partial }) => this.#shareOf(step, partial.get(step)));
+    return Math.min(1, ...shares) * Math.max(0, Math.min(stepMs, this.#untilMs - fromMs - step * stepMs));
+  }
+
   get lines(): Line[] {
     return [...this.#totals].map(([name, { series, values, weights, partial }]) => {
       const shareIn = (step: number): number => this.#shareOf(step, partial.get(step));

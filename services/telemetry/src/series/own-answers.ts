@@ -137,7 +137,9 @@ export class OwnAnswers {
     for (const { values } of replicated)
       for (let step = 0; step < filledSteps; step++) if (!Number.isNaN(values[step])) unmeasured[step] = 0;
     const sourcesOfRates = series.flatMap(({ entry }) => (entry.unit.endsWith('/s') ? entry.source : []));
-    store.losses.markInterruptions(unmeasured, new Set(sourcesOfRates), question.range);
+    store.losses.markInterruptions(unmeasured, new Set(sourcesOfRates), question.range, (step) =>
+      chosen.shortestMsIn(step),
+    );
     const lacking = lackingStepsOf(unmeasured, store.losses.cutOf(question.metric), question.range);
     return { unit, lines: chosen.lines, rest: rest.lines[0] ?? null, lacking };
   }

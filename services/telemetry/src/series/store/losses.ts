@@ -76,15 +76,23 @@ export class Losses {
     if (this.#interruptions.length > maxInterruptions) this.#interruptions.shift();
   }
 
-  /** Sets a 1 in `unmeasured` for each step in which the counters of these sources lack events. */
-  markInterruptions(unmeasured: Uint8Array, sources: ReadonlySet<string>, range: StepRange): void {
+  /**
+   * Sets a 1 in `unmeasured` for each step in which the counters of these sources lack events.
+   * @param coveredMsOf returns the time for which the value of a step stands
+   */
+  markInterruptions(
+    unmeasured: Uint8Array,
+    sources: ReadonlySet<string>,
+    range: StepRange,
+    coveredMsOf: (step: number) => number,
+  ): void {
     const interruptions = this.#interruptions.filter(({ source }) => sources.has(source));
     for (let step = 0; step < range.steps; step++) {
       const startMs = range.fromMs + step * range.stepMs;
       let interruptedMs = 0;
       for (const { fromMs, toMs } of interruptions)
         interruptedMs += Math.max(0, Math.min(toMs, startMs + range.stepMs) - Math.max(fromMs, startMs));
-      if (interruptedMs > negligibleShare * range.stepMs) unmeasured[step] = 1;
+      if (interruptedMs > negligibleShare * coveredMsOf(step)) unmeasured[step] = 1;
     }
   }
 }

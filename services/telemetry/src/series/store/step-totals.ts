@@ -2,10 +2,10 @@
  * Adds up stored rows into the steps of a chart. A day of 200 series has 288,000 values, so the loops here are small and
  * use only typed arrays, which lets V8 compile them within the first rows.
  */
-import { type Coverage, isWhole, joinCoverages, shareOf, whole, type Window } from '../coverage.js';
+import { type Coverage, isWhole, wholeSpan, joinCoverages, shareOf, whole, type Window } from '../coverage.js';
 import { decodeValue, missingCode } from '../value-code.js';
 import type { PartialSlots } from './coverage-block.js';
-import { type Entry, maximumCodeAt, meanCodeAt } from './layout.js';
+import { type Entry, maximumCodeAt, meanCodeAt, minuteMs } from './layout.js';
 import { coveredSecondsOf, type Row } from './open-interval.js';
 
 export type Statistic = 'mean' | 'max';
@@ -76,7 +76,7 @@ export class StepTotals {
     const step = Math.floor((window.from - this.#range.fromMs) / this.#range.stepMs);
     const rows = this.#rows[step];
     if (rows === undefined) return;
-    this.#firstMs = Math.min(this.#firstMs, window.to - 1_000 * header.seconds);
+    this.#firstMs = Math.min(this.#firstMs, window.to - 1_000 * header.seconds, firstCoveredMs(window, partial));
     const totals = this.#totals;
     const weights = this.#weights;
     const slots = this.#slots;
@@ -157,4 +157,12 @@ export class StepTotals {
       if (isBeforeNode || Math.max(0, absentSeconds) + Math.max(0, ...unknown) > limit) unmeasured[step] = 1;
     }
   }
+}
+
+/** The first half hour and the first day of a file may have an outage, so only their coverages tell when they began. */
+function firstCoveredMs({ from, to }: Window, partial: PartialSlots): number {
+  let units = Number.POSITIVE_INFINITY;
+  for (const coverage of partial.values()) units = Math.min(units, coverage[0]?.[0] ?? units);
+  // A coverage counts the first minute in full.
+  return from + ((to - from) * units) / wholeSpan + minuteMs;
 }
