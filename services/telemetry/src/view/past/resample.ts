@@ -82,7 +82,9 @@ function endOf({ endMs, stepMs, timesMs, means }: PastValues, index: number): nu
 
 /** Returns the length of time that one value stands for. Recent values may be between 1 and 15 seconds apart. */
 function lengthOf({ stepMs, timesMs }: PastValues, index: number): number {
-  if (timesMs === undefined || index === 0) return stepMs;
+  if (timesMs === undefined) return stepMs;
+  // The series may not have existed before its first value.
+  if (index === 0) return Math.min(stepMs, 1_250);
   const gapMs = (timesMs[index] as number) - (timesMs[index - 1] as number);
   if (gapMs > maxIdleGapMs) return stepMs;
   return Math.max(gapMs, Math.min(stepMs, 1.25 * Math.max(gapMs, 1_000)));
