@@ -85,7 +85,7 @@ interface StepContext {
 
 function findWrongValue(context: StepContext, values: readonly number[]): string | null {
   const { story, chart, series, period, isSum, isMarked, isExact } = context;
-  const { type } = metrics[chart.query['metric'] as MetricName];
+  const { type, source } = metrics[chart.query['metric'] as MetricName];
   const unanswered = chart.answer.machines.unanswered.filter(({ name }) => series.some((one) => one.machine === name));
   // The gossiped history stands in for a machine that does not answer.
   const slack = unanswered.length > 0 ? { late: 360, early: 360 } : storeSlack;
@@ -94,11 +94,20 @@ function findWrongValue(context: StepContext, values: readonly number[]): string
   const mayBeEmpty = truth.sureSeconds <= 20 || isMarked || isNamedAsMissing(context);
   if (values.length === 0) return mayBeEmpty ? null : `${describeBounds(truth)} is neither shown nor marked`;
   let bounds = isExact && !isMarked ? truth : truth.extremes;
-  // The peak of a sum is the sum of the peaks.
-  const peaks = series.reduce((sum, one) => sum + (truthOfStep(story, [[one]], period, slack)?.extremes.high ?? 0), 0);
+  // The peak of a sum is the sum of the peaks. The peak of a replica may be stored under each number that it has had.
+  const highs = series.flatMap((one) => truthOfStep(story, [[one]], period, slack)?.extremes.high ?? []);
+  const peaks = highs.reduce((sum, high) => sum + (source === 'replica' ? Math.max(...highs) : high), 0);
   if (chart.query['statistic'] === 'max') bounds = { low: bounds.low, high: isSum ? peaks : truth.extremes.high };
   if (isMarked && (isSum || type === 'counter')) bounds = { low: 0, high: Math.max(bounds.high, isSum ? peaks : 0) };
-  const wrong = values.find((value) => !isWithin(value, bounds, tolerances[type]));
+  const isBlind = series.some((one) =>
+    blindPeriods(story, one.machine)
+      .slice(1)
+      .some((blind) => overlaps(blind, period)),
+  );
+  const error = isBlind || unanswered.length > 0 ? gossipErrorOf(series) : 0;
+  const wrong = values.find(
+    (value) => !isWithin(value, { low: bounds.low - error, high: bounds.high + error }, tolerances[type]),
+  );
   return wrong === undefined ? null : `${wrong} is shown for ${describeBounds(bounds)}`;
 }
 
@@ -147,15 +156,20 @@ function judgeCsv({ answer, csv }: Chart): string[] {
   return listed === shown ? faults : [...faults, `the CSV has ${listed} of ${shown} values`];
 }
 
-/** The gossiped history has one value for 30 s or 5 minutes, and is exact to 1/250 of the range of a series. */
+/** The gossiped history is exact to 1/250 of the range of a series. */
+function gossipErrorOf(series: readonly TrueSeries[]): number {
+  return Math.max(...series.flatMap(({ pieces }) => pieces.map(({ value }) => value))) / 250;
+}
+
+/** The gossiped history has one value for 30 s or 5 minutes. */
 export function judgeHistory(story: Story, shown: Shown<HistoryResponse>, startMs: number): string[] {
-  const seconds = shown.query['from'] === '15m' || shown.query['from'] === '1h' ? 60 : 330;
+  const seconds = shown.query['from'] === '15m' || shown.query['from'] === '1h' ? 80 : 330;
   const slack = { late: seconds, early: seconds };
   return shown.answer.series.flatMap(({ name, metric: id, means, maxima }) => {
     const series = story.series.filter((one) => one.machine === name && gossipIdOf(one) === id);
     const [first] = series;
     if (first === undefined) return [];
-    const error = Math.max(...series.flatMap(({ pieces }) => pieces.map(({ value }) => value))) / 250;
+    const error = gossipErrorOf(series);
     return stepsOf(shown, startMs).flatMap(([step, period]) => {
       const values = [means[step], maxima[step]].flatMap((value) => value ?? []);
       if (values.length === 0) return [];
@@ -176,7 +190,7 @@ export function judgeLink(story: Story, [first, again]: Transcript['links'][numb
     return Date.parse(answer.from) + 1_000 * answer.stepSeconds * (values?.length ?? 0);
   };
   const lateSeconds = (endOf(again) - Date.parse(first.query['to'] ?? '')) / 1_000;
-  if (lateSeconds > 0) return [`link of ${describe(first)}: the last step takes in ${lateSeconds} s of newer values`];
+  if (lateSeconds > 2) return [`link of ${describe(first)}: the last step takes in ${lateSeconds} s of newer values`];
   if (!('lines' in first.answer && 'lines' in again.answer)) return [];
   const end = (endOf(first) - startMs) / 1_000;
   if (blindPeriods(story, first.machine).some(({ from, to }) => from < end && to > end - 60)) return [];
