@@ -35,6 +35,7 @@ export const changes = (sequence: number, padding = '') =>
 export class FakeNode {
   readonly requestedPaths: string[] = [];
   readonly healthCheckPaths: string[] = [];
+  readonly idempotencyKeys: unknown[] = [];
   readonly streams: WebSocket[] = [];
   readonly streamPaths: string[] = [];
   /** The ids of the ended sessions that the node lists for a gateway. */
@@ -42,6 +43,8 @@ export class FakeNode {
   isCatchingUp = false;
   status = 200;
   padding = '';
+  /** Further fields of each answer. */
+  fields: object = {};
   streamStatus = 101;
   /** Whether the node closes a connection instead of answering a second request on that connection. */
   closesReusedConnections = false;
@@ -60,6 +63,7 @@ export class FakeNode {
       { ...leaf, ca, requestCert: true, rejectUnauthorized: true },
       (request, response) => {
         this.requestedPaths.push(request.url ?? '');
+        if (request.method === 'POST') this.idempotencyKeys.push(request.headers['idempotency-key']);
         if ('starling-health-check' in request.headers) this.healthCheckPaths.push(request.url ?? '');
         if (this.closesReusedConnections && this.#usedConnections.has(request.socket))
           return void request.socket.destroy();
@@ -68,7 +72,9 @@ export class FakeNode {
         if (isOwnReading) return void response.writeHead(this.status).end(JSON.stringify(this.#signOutsAnswer()));
         response
           .writeHead(this.status, { 'content-type': 'application/json', 'x-secret': 'not for pages' })
-          .end(JSON.stringify({ path: request.url, detail: 'words of the node', padding: this.padding }));
+          .end(
+            JSON.stringify({ ...this.fields, path: request.url, detail: 'words of the node', padding: this.padding }),
+          );
       },
     );
     server.on('connection', (socket: Socket) =>
@@ -139,6 +145,8 @@ export class GatewayRig {
   /** Log lines of the gateway in all tests of the file. */
   readonly logged: string[] = [];
   access: Access | undefined;
+  /** The socket of the policy editor. */
+  policyEditor: string | null = null;
   #prepared: Prepared | null = null;
   #gateway: Gateway | null = null;
   readonly #closing: (() => Promise<void> | void)[] = [];
@@ -254,6 +262,7 @@ export class GatewayRig {
           { name: 'here', url: this.node.url },
           { name: 'there', url: this.other.url },
         ],
+        policyEditor: this.policyEditor,
         allowedHosts: ['page.example', '*.pages.example'],
       },
       certificates: this.certificates(),
