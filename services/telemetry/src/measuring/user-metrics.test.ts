@@ -209,7 +209,7 @@ describe('text files', () => {
   it('have a sample only within five minutes of its timestamp, and the newest of several samples', async () => {
     const nowMs = Date.now();
     machine.write('a.prom', `a 2 ${nowMs}\na 1 ${nowMs - 60_000}\nold 1 1700000000000\n`);
-    machine.write('b.prom', `b 3 ${nowMs / 1_000}\n# EOF\n`);
+    machine.write('b.prom', `b 2 1\nb 3 ${nowMs / 1_000}\nb 4 ${nowMs / 1_000}\n# EOF\n`);
     machine.write('c.prom', 'c 1 234\n');
     machine.write('d.prom', 'd 1 1e30\n');
     const files = open();

@@ -245,7 +245,7 @@ function addSource(
   const ofLabelled = [...sources, ...earlier.map(sourceId)];
   const { value: text } = outcome;
   let reason = outcome.reason ?? (text?.isCut === true ? `${text.error}: ${budgetText}` : text?.error);
-  for (const given of newestSamplesOf(text?.series ?? [])) {
+  for (const given of text === undefined ? [] : newestSamplesOf(text)) {
     const one = kind === 'exporter' ? distinguish(given, name, previous, owners) : given;
     const id = idOf(one);
     const original = withTimestampMs(one, text?.timestampUnitMs);
@@ -288,12 +288,14 @@ function addSource(
   return { series, report: { ...report, state: 'ok' } };
 }
 
-/** A series may have several samples if all have timestamps. Of two samples with one timestamp, the later line counts. */
-function newestSamplesOf(samples: readonly PrometheusSeries[]): readonly PrometheusSeries[] {
+/** A series may have several samples with timestamps. As in Prometheus, the first sample of a millisecond counts. */
+function newestSamplesOf({ series: samples, timestampUnitMs }: MetricsText): readonly PrometheusSeries[] {
+  const timeOf = (sample: PrometheusSeries): number => withTimestampMs(sample, timestampUnitMs).timestampMs ?? 0;
   const newest = new Map<string, PrometheusSeries>();
-  for (const sample of samples)
-    if (sample.timestamp !== undefined && sample.timestamp >= (newest.get(idOf(sample))?.timestamp ?? -Infinity))
-      newest.set(idOf(sample), sample);
+  for (const sample of samples.filter(({ timestamp }) => timestamp !== undefined)) {
+    const other = newest.get(idOf(sample));
+    if (other === undefined || timeOf(sample) > timeOf(other)) newest.set(idOf(sample), sample);
+  }
   return samples.filter((sample) => sample.timestamp === undefined || newest.get(idOf(sample)) === sample);
 }
 
