@@ -176,6 +176,7 @@ interface ListedFields {
     | 'acknowledged.person.source'
     | 'acknowledged.signedBy'
     | 'acknowledged.time'
+    | `${'acknowledged.withdrawn' | 'unacknowledged'}${'' | '.signedBy' | '.time'}`
     | 'alsoOpen'
     | 'harm'
     | `harm.${'durationSeconds' | 'key' | 'link' | 'name' | 'node' | 'since' | 'statement' | 'text'}`

@@ -6,6 +6,11 @@ import { nodeId } from './node.js';
 import { statement } from './statement.js';
 import { person } from '../person.js';
 
+const withdrawal = object({
+  time: { type: 'string', format: 'date-time' },
+  signedBy: { type: 'string', description: 'The name of the node that has signed the withdrawal' },
+});
+
 export const acknowledgement = object(
   {
     by: { type: 'string', description: 'The certificate that asked, such as `gateway/web-1`' },
@@ -17,8 +22,9 @@ export const acknowledgement = object(
       description:
         'The name of the node that has signed it. Unlike `by` and `person`, a member cannot state this freely',
     },
+    withdrawn: { ...withdrawal, description: 'Present in a logged incident if somebody has taken it back' },
   },
-  ['person', 'signedBy'],
+  ['person', 'signedBy', 'withdrawn'],
 );
 
 const owner = object(
@@ -257,6 +263,10 @@ export const finding = object(
       ...acknowledgement,
       description: 'Present on the cause of an incident that somebody has acknowledged',
     },
+    unacknowledged: {
+      ...withdrawal,
+      description: 'Present on the cause of an incident whose acknowledgement somebody has taken back',
+    },
     silence: {
       ...object({
         id: { type: 'string' },
@@ -277,6 +287,7 @@ export const finding = object(
     'kubernetesCluster',
     'owners',
     'acknowledged',
+    'unacknowledged',
     'incident',
     'lastKnown',
     'role',

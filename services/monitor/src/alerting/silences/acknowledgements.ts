@@ -29,6 +29,7 @@ import {
 
 /** An acknowledgement lapses after this time if the node that signed it is gone. */
 const lifetimeMs = 86_400_000;
+const keyPrefix = 'ack-';
 export const acknowledgementCheckMs = 15_000;
 /** The clocks of two nodes may differ by this much without a finding. */
 const clockToleranceMs = 5_000;
@@ -54,18 +55,33 @@ export class Acknowledgements {
     this.#put = put;
   }
 
-  /** Marks the cause of each acknowledged incident, unless the incident has become worse, has new harm or has begun anew. */
+  /**
+   * Marks the cause of each acknowledged incident, unless the incident has become worse, has new harm or has begun anew.
+   * A withdrawn acknowledgement is marked too, for the report.
+   */
   attach(findings: readonly Finding[]): readonly Finding[] {
     const byKey = new Map(this.#current().map((known) => [known.entry.key, known]));
-    if (byKey.size === 0) return findings;
+    const cancellations = new Map(
+      this.#entries()
+        .filter(({ key, value }) => key.startsWith(keyPrefix) && decodeAcknowledgement(value) === null)
+        .map((entry) => [entry.key, entry]),
+    );
+    if (byKey.size + cancellations.size === 0) return findings;
     const { network } = this.#context;
     const { nameOf } = finderViewOf({ asOf: network.asOf(), nodes: network.statuses() });
     const marked = new Map<Finding, Finding>();
     for (const { cause, affected, severity } of groupByIncident(findings)) {
-      const { entry, value, coversUntilMs = 0 } = byKey.get(entryKeyOf(cause)) ?? {};
-      if (entry === undefined || value === undefined || (severity === 'critical' && !value.isCritical)) continue;
       // The start of a finding is by the clock of this machine, and an acknowledgement by the clock of the majority.
       const errorMs = this.#context.clock.errorMs?.() ?? 0;
+      // A cancellation from before the incident only tidied up after an earlier incident.
+      const { version = 0, signer = '' } = cancellations.get(entryKeyOf(cause)) ?? {};
+      if (version > startMsOf(cause) - errorMs && version <= this.#networkTimeMs + clockToleranceMs)
+        marked.set(cause, {
+          ...cause,
+          unacknowledged: { time: new Date(version).toISOString(), signedBy: nameOf(signer) },
+        });
+      const { entry, value, coversUntilMs = 0 } = byKey.get(entryKeyOf(cause)) ?? {};
+      if (entry === undefined || value === undefined || (severity === 'critical' && !value.isCritical)) continue;
       const isLater = (finding: Finding): boolean => startMsOf(finding) - errorMs > coversUntilMs;
       if ([cause, ...affected.filter(isHarm)].some(isLater)) continue;
       const time = new Date(value.atMs).toISOString();
@@ -194,7 +210,7 @@ function isMereWarning({ cause, affected, severity }: FindingGroup): boolean {
 
 /** A later acknowledgement of the same finding replaces the earlier entry, so a recurring problem does not fill the list. */
 function entryKeyOf({ key }: Finding): string {
-  return `ack-${createHash('sha256').update(key).digest('hex').slice(0, 16)}`;
+  return `${keyPrefix}${createHash('sha256').update(key).digest('hex').slice(0, 16)}`;
 }
 
 function isNamed({ cause, affected }: FindingGroup, text: string): boolean {

@@ -8,7 +8,7 @@ import {
   type ReportEvent,
   withSigner,
 } from '@starling/contract';
-import { type IncidentEntries, leadsOf } from './entries.js';
+import { type IncidentEntries, leadsOf, type ReportEntry } from './entries.js';
 import type { KeptEvidence, Note } from './kept.js';
 
 /** A note with its id, and with the name of the node that has signed it. */
@@ -20,6 +20,10 @@ export const withdrawalText = '(has withdrawn a note)';
 
 /** The time of a change moves a little whenever the offset of its machine's clock is measured anew. */
 const sameChangeMs = 5_000;
+/** The journal dates these changes by the last scan that still saw their subject, which is before they happened. */
+const disappearances: ReadonlySet<string> = new Set(['stopped', 'port-closed', 'unmounted', 'address-removed']);
+/** The next scan notices a disappearance within this time. */
+const scanGapMs = 90_000;
 
 export function eventsOf(
   incident: IncidentEntries,
@@ -31,12 +35,12 @@ export function eventsOf(
   const changes = [
     ...members
       .flatMap(({ finding: { changes = [], otherChanges = [] } }) => [...changes, ...otherChanges])
-      .map((change) => eventOfChange(change, isOneHost)),
+      .map((change) => eventOfChange(change, isOneHost, noticedTimeOf(change, members))),
     ...(kept?.changes ?? []),
   ];
   const acknowledgements = new Map(
     members
-      .flatMap(({ acknowledgements = [], finding }) => [...acknowledgements, finding.acknowledged ?? []].flat())
+      .flatMap(({ acknowledgements = [], finding }) => [finding.acknowledged ?? [], ...acknowledgements].flat())
       .map((acknowledgement) => [acknowledgement.time, acknowledgement]),
   );
   const delivery = describeDelivery(incident) ?? 'sent';
@@ -58,6 +62,15 @@ export function eventsOf(
       type: 'acknowledgement' as const,
       text: `acknowledged by ${withSigner(person ? describePerson(person) : describeRequester(by), signedBy)}${comment && `: ${comment}`}`,
     })),
+    ...[...acknowledgements.values()].flatMap(({ withdrawn }) =>
+      withdrawn === undefined
+        ? []
+        : {
+            time: withdrawn.time,
+            type: 'acknowledgement' as const,
+            text: `acknowledgement withdrawn on ${withdrawn.signedBy}`,
+          },
+    ),
     ...notes.map(eventOfNote),
   ];
   return events.sort((a, b) => a.time.localeCompare(b.time));
@@ -83,9 +96,25 @@ export function eventOfNote(note: ShownNote): ReportEvent {
   };
 }
 
-export function eventOfChange({ time, type, detail, text, name }: Change, isOneHost = false): TimedText {
+/** @param noticedTime when a finding has shown that the subject of the change was gone */
+export function eventOfChange(change: Change, isOneHost = false, noticedTime?: string): TimedText {
+  const { time, type, detail, text, name, node } = change;
   const version = type === 'upgraded' && detail !== '' ? ` (${detail})` : '';
-  return { time, text: `${text}${version}${name === '' || isOneHost ? '' : ` on ${name}`}` };
+  const caveat = disappearances.has(type) && node !== '' && noticedTime === undefined ? ', soon after this time' : '';
+  return {
+    time: noticedTime ?? time,
+    text: `${text}${version}${name === '' || isOneHost ? '' : ` on ${name}`}${caveat}`,
+  };
+}
+
+/** For a disappearance just before the incident, returns the start of the first fault of a service on that machine. */
+function noticedTimeOf({ type, time, node }: Change, members: readonly ReportEntry[]): string | undefined {
+  if (!disappearances.has(type) || members.some(({ start }) => start < time)) return undefined;
+  return members
+    .filter(({ finding }) => finding.node === node && /^(?:port|unit|mount)\//.test(finding.about ?? ''))
+    .map(({ start }) => start)
+    .filter((start) => Date.parse(start) - Date.parse(time) <= scanGapMs)
+    .sort()[0];
 }
 
 export function isSameChange(a: TimedText, b: TimedText): boolean {

@@ -98,6 +98,18 @@ it('the time in which a check was only slow does not count as its outage', () =>
   ]);
 });
 
+it('a port that was last seen open before the incident is dated by the finding about that port', () => {
+  const closed = { type: 'port-closed', subject: '6379', detail: '', text: 'port 6379 stopped listening' };
+  const changes = [{ ...closed, time: timeAt(9.75), node: 'b', name: 'db-1', signer: 'b' }];
+  const victims = [entryOf({ ...shop, changes }, 10, 19)];
+  expect(reportOf({ victims }).report.events).toEqual([
+    { type: 'change', time: timeAt(10), text: 'port 6379 stopped listening on db-1' },
+  ]);
+  expect(reportOf({ cause: entryOf({ ...shop, changes }, 10, 19) }).report.events).toEqual([
+    { type: 'change', time: timeAt(9.75), text: 'port 6379 stopped listening on db-1, soon after this time' },
+  ]);
+});
+
 it('a service is shown as working only where its probes have passed', () => {
   const chart = {
     metric: 'failing',

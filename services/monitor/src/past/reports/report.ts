@@ -250,7 +250,9 @@ function gapsOf({ cause, kept }: ReportFacts, examined: readonly ExaminedService
     ...(kept?.scanGaps ?? []),
     ...(isUnexplained ? ['No service behind this symptom was examined.'] : []),
     ...(cause.source === 'recorded'
-      ? ['The answering node did not see this incident, and knows only its start and its end. Ask another node.']
+      ? [
+          'The answering node did not see this incident, and has it from other nodes without its evidence. Ask another node.',
+        ]
       : kept === undefined && cause.finding.isQuiet !== true
         ? ['The answering node has kept no charts and no times of messages for this incident.']
         : []),
