@@ -103,5 +103,10 @@ function periodOfIncident(
   const secondsUntilEndOf = (member: IncidentInfo): number =>
     Math.round((Date.parse(member.start) - Date.parse(start)) / 1_000) + member.durationSeconds;
   const durationSeconds = Math.max(...members.map(secondsUntilEndOf));
-  return { start, end, outcome: end === null ? 'open' : cause.outcome, durationSeconds };
+  // A recovery of the cause does not show when the harm has ended.
+  const isHarmUnseen = victims.some(
+    ({ outcome, finding }) => outcome === 'unknown' && finding.severity === 'critical' && finding.isQuiet !== true,
+  );
+  const outcome = cause.outcome === 'resolved' && isHarmUnseen ? 'unknown' : cause.outcome;
+  return { start, end, outcome: end === null ? 'open' : outcome, durationSeconds };
 }

@@ -29,6 +29,7 @@ import { machinesFeature } from './kubernetes/machines/node.js';
 import { containersFeature } from './kubernetes/pods/node.js';
 import { workloadsFeature } from './kubernetes/workloads/node.js';
 import { meshFeature } from './members/links/node.js';
+import { catchingUpFindings } from './members/presence/catching-up.js';
 import { membershipFeature } from './members/presence/node.js';
 import { restartsFeature } from './members/restarts/node.js';
 import { reportedRevocationsFeature } from './members/revocations/node.js';
@@ -40,6 +41,7 @@ import { changesFeature } from './past/changes/node.js';
 import { longHistoryFeature } from '@starling/telemetry/history/long/node';
 import { historyFeature } from '@starling/telemetry/history/node';
 import { reportsFeature } from './past/reports/node.js';
+import { returnsFeature } from './past/returns/node.js';
 import { recordAdvisers } from './record-advisers.js';
 import { seriesFeature } from '@starling/telemetry/series/node';
 import { checksFeature } from './traffic/checks/node.js';
@@ -79,6 +81,7 @@ const features = {
   requests: requestsFeature,
   resources: resourcesFeature,
   restarts: restartsFeature,
+  returns: returnsFeature,
   revocations: reportedRevocationsFeature,
   seeds: seedsFeature,
   series: seriesFeature,
@@ -93,11 +96,30 @@ const features = {
 export const nodeFeatures = listFeatures(features, async (start, node: NodeServices, evaluator: Findings) => {
   const { questions, nodesWithout, isRevoked, isWatched, probes, links, storage, registry, history } = node;
   const { explanations, lookForCause, blockStorage, beginLongLoop, retire, retireSelf } = node;
-  const { findings, graph, problems, lastFindings, lastGraph, loggedIncidents, adoptIncidents, exceptions } =
-    evaluator.results;
+  const {
+    findings,
+    graph,
+    problems,
+    lastFindings,
+    lastGraph,
+    loggedIncidents,
+    adoptIncidents,
+    holdFindings,
+    exceptions,
+  } = evaluator.results;
 
-  evaluator.consult(recordAdvisers);
-  const { handOver } = await start.handover({ questions });
+  evaluator.consult({ ...recordAdvisers, findWhileHeld: catchingUpFindings });
+  const { handOver, askPeersAgain } = await start.handover({ questions });
+  // The peers are asked in the order of the starts, and the evaluation waits for the answers to this feature.
+  const { lastHeardMs } = await start.returns({
+    networkPast: node.networkPast,
+    handOver,
+    askPeersAgain,
+    loggedIncidents,
+    adoptIncidents,
+    holdFindings,
+    onStall: (stall) => evaluator.log.onStall(stall),
+  });
   const { policy, noteLapse } = await start.policy();
   evaluator.consult({ policy, removalOf: node.removalOf });
   const { storedSeries } = await start.series({
@@ -143,10 +165,10 @@ export const nodeFeatures = listFeatures(features, async (start, node: NodeServi
   await start.examination({ handOver, findings, graph });
   await start.expectations({ policy, rule, graph, probes });
   await start.graph({ policy, findings, graph });
-  await start.history({ storage });
+  await start.history({ storage, lastHeardMs });
   await start.jobs();
   const { ownLongHistory } = await start.longHistory({ customMetrics: () => policy()?.history, storage });
-  await start.machines({ handOver, loggedIncidents, adoptIncidents, retire });
+  await start.machines({ retire });
   await start.membership({ policy, lastFindings, problems, links, retire, retireSelf, removalOf: node.removalOf });
   await start.mesh({ rule, findings, nodesWithout, links, connections: node.connections });
   const { explainEnd } = await start.restarts();

@@ -73,6 +73,8 @@ import {
   encodeRevocations,
   revocationsKind,
 } from '../../../services/telemetry/src/members/revocations/record.js';
+import { formerNodesFile } from '../../../services/telemetry/src/view/past/former-nodes.js';
+import { formerNode, stalls } from './presence-samples.js';
 import { stallsFile } from '../../../services/monitor/src/members/presence/stall-watch.js';
 import { decodeSilence, encodeSilence, silencesKind } from '../../../services/monitor/src/alerting/silences/record.js';
 import { removedMachinesFile } from '../../../services/telemetry/src/series/removed-machines.js';
@@ -475,9 +477,8 @@ export const samples: Readonly<Record<string, Sample>> = {
   'removed-machines.json': textSample(JSON.stringify, (text) => parseState(removedMachinesFile, text), [
     { name: 'web-2', untilMs: timeMs },
   ]),
-  'stalls.json': textSample(JSON.stringify, (text) => parseState(stallsFile, text), [
-    { atMs: timeMs, durationMs: 4_200 },
-  ]),
+  'former-nodes.json': stateSample(formerNodesFile, [formerNode]),
+  'stalls.json': textSample(JSON.stringify, (text) => parseState(stallsFile, text), stalls),
   'sign-outs.json': replicaSample(
     signOutsKind,
     { key: '0123456789abcdef01234567', expiresAtMs: timeMs + 3_600_000, value: new Uint8Array() },

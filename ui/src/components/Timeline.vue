@@ -49,6 +49,7 @@ function timeText({ isRoutine, fromMs }: TimelineEntry): string {
 /** Says that a problem has ended, since its text does not show that. Only a good value counts as resolved. */
 function endText({ isProblem, fromMs, untilMs, items }: TimelineEntry): string {
   if (!isProblem || untilMs === null) return '';
+  if (items.some(({ incident }) => incident?.outcome === 'unknown')) return 'end not seen';
   const verb = items.every(({ incident }) => incident?.outcome === 'resolved') ? 'resolved' : 'ended';
   return `${verb} after ${formatSpan((untilMs - fromMs) / 1_000)}`;
 }

@@ -7,7 +7,7 @@ const outcomeTexts: Readonly<Record<string, string>> = {
   replaced: 'then another finding took over',
   removed: 'then the node was removed',
   withdrawn: 'then no longer watched',
-  unknown: 'the end was not seen',
+  unknown: 'end not seen',
 };
 
 /** The chart shows at least this much time before and after an incident. */

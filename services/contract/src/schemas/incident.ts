@@ -20,7 +20,7 @@ export const incident = object(
       type: 'string',
       enum: ['open', 'resolved', 'replaced', 'removed', 'withdrawn', 'unknown'],
       description:
-        '`replaced`: another finding took over. `removed`: the node is no longer expected. `withdrawn`: the rule was changed or the series is gone, without a good value. `unknown`: the answering node did not see the end',
+        '`replaced`: another finding took over. `removed`: the node is no longer expected. `withdrawn`: the rule was changed or the series is gone, without a good value. `unknown`: neither the answering node nor its peers saw the end, and `end` is the last sighting',
     },
     worstValue: {
       type: ['number', 'null'],
@@ -30,7 +30,7 @@ export const incident = object(
       type: 'string',
       enum: ['observed', 'recorded'],
       description:
-        '`recorded`: the answering node did not see the incident, and has it from the signed history of another node',
+        '`recorded`: the answering node did not see the incident, and has it from its peers or from a signed history',
     },
     finding,
     acknowledgements: {

@@ -67,6 +67,7 @@ function monitorServices(
   const { records, state } = member;
   return {
     withSignedIncidents: (logged) => networkIncidents(view, logged),
+    networkPast: view.sharedPast,
     explanations: (...condition) => running.flatMap((feature) => feature.explainCondition?.(...condition) ?? []),
     retire: (nodes) => member.submit({ type: 'members-dismissed', nodes }),
     removalOf: (id) => (records.isRevoked(id) ? 'revoked' : records.departureOf(id)),

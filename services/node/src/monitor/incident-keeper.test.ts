@@ -142,11 +142,13 @@ it.each([
   expect(state.computations).toBe(computations);
 });
 
-it('a lasting finding is written when it begins and then every ten minutes', async () => {
+it('a lasting finding is written when it begins, whenever its age has doubled, and later every ten minutes', async () => {
   const { state, pass } = await startNode();
   state.drafts = [reboot];
   await pass(1_500);
-  expect(state.writes).toHaveLength(3);
+  expect(state.writes).toHaveLength(7);
+  await pass(1_200);
+  expect(state.writes).toHaveLength(9);
 });
 
 it('closed incidents move to the archive, and the two files together lose nothing', async () => {

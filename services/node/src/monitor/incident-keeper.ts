@@ -24,6 +24,7 @@ const pauses = {
 const pauseMsPerFinding = 20;
 /** The recent file is written at most at this rate, so that a flapping finding does not wear out a memory card. */
 const writtenBytesPerMs = 10;
+const minSaveIntervalMs = 30_000;
 /** With this many closed incidents in the recent file, the closed incidents move to the archive. */
 const maxRecentClosed = 50;
 
@@ -51,7 +52,8 @@ export class IncidentKeeper {
   #hasUnsavedChange = false;
   #soon: Task | undefined;
   #nextSlice: Task | undefined;
-  /** This time and the next are on the monotonic clock. */
+  /** The times of the last new incident and of the saves are on the monotonic clock. */
+  #openedAtMs = 0;
   #savedAtMs = 0;
   #maySaveAtMs = Number.NEGATIVE_INFINITY;
 
@@ -90,8 +92,6 @@ export class IncidentKeeper {
     this.#findings.restore([...byId.values()]);
     this.#findings.log.onChange = (incident): void => void this.#changed.push(incident);
     this.#findings.log.onTitleSent = (): void => void (this.#hasUnsavedChange = true);
-    // The incidents that were open have an end now, which a later start must not move.
-    this.#hasUnsavedChange = recent.some(({ outcome }) => outcome === 'open');
   }
 
   get #pauseMs(): number {
@@ -124,9 +124,15 @@ export class IncidentKeeper {
     else if (isDue) this.#findings.current();
     for (const incident of this.#changed.splice(0)) {
       this.#hasUnsavedChange = true;
+      if (incident.outcome === 'open') this.#openedAtMs = monotonicMs;
       this.#addToStream(incident);
     }
-    const isStale = log.openCount > 0 && monotonicMs - this.#savedAtMs >= incidentLimits.saveIntervalMs;
+    // A crash loses the time since the last save, so a young incident is saved whenever its age has doubled.
+    const intervalMs = Math.min(
+      incidentLimits.saveIntervalMs,
+      Math.max(minSaveIntervalMs, this.#savedAtMs - this.#openedAtMs),
+    );
+    const isStale = log.openCount > 0 && monotonicMs - this.#savedAtMs >= intervalMs;
     if ((this.#hasUnsavedChange || isStale) && monotonicMs >= this.#maySaveAtMs) void this.#save(monotonicMs);
   }
 

@@ -69,6 +69,8 @@ export interface ListServices {
   readonly noteLapse: (kindName: string, lapse: Lapse | null) => void;
   /** Hands a state on to the nodes that are new or were away, so that the state outlasts every machine. */
   readonly handOver: <Value, Stored>(declaration: StateDeclaration<Value, Stored>, heir: Heir<Value>) => void;
+  /** Fetches the states of `handOver` again, as after a start. */
+  readonly askPeersAgain: () => void;
 }
 
 /** A stored setting whose operator key this node no longer has, or that a full list has displaced. */

@@ -7,9 +7,13 @@ export * from '@starling/runtime/state';
 
 /** A feature's part in handing a state on to other nodes (replicated/handover.ts). */
 export interface Heir<Value> {
-  current(): Value;
+  current(): Value | Promise<Value>;
   /** Merges the copies of a few peers into the state. The same copies may come again. */
   adopt(copies: readonly Value[]): void;
+  /** Returns false if the state needs no copies in this round. */
+  isWanted?(): boolean;
+  /** Called after each round of questions, also if no peer had a copy. */
+  onAsked?(): void;
   /** True if the sides of a split record different pasts. A node then asks more peers, and asks again after each split. */
   readonly isMergedAfterSplit?: boolean;
 }

@@ -19,6 +19,8 @@ export interface HistoryOptions extends Pick<PublisherOptions, 'publish' | 'phas
    * node's clock. Otherwise returns null.
    */
   readonly predecessor: () => Predecessor | null;
+  /** Returns the Unix time at which the peers last heard the previous run of this node, once they have said so. */
+  readonly lastHeardMs?: (() => number | undefined) | undefined;
   /** The Starling version of this node. */
   readonly version: string;
   readonly nodeCount: () => number;
@@ -121,6 +123,7 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
       recorder.update(readings, now);
       if (recorder.steps === step) return;
       step = recorder.steps;
+      log.dateCrash(options.lastHeardMs?.() ?? 0);
       const present = presentAt(now);
       publisher.update(present);
       store.update(present.recap, step);

@@ -81,6 +81,15 @@ export class MachineLog {
     });
   }
 
+  /** A crash is first dated by the last save, which is too early. Moves the start to a later sign of life. */
+  dateCrash(lastHeardMs: number): void {
+    this.#incidents = this.#incidents.map((incident) => {
+      const { type, sinceMs, untilMs } = incident;
+      const isInside = type === 'lost' && sinceMs < lastHeardMs && lastHeardMs < (untilMs ?? 0);
+      return isInside ? { ...incident, sinceMs: Math.round(lastHeardMs) } : incident;
+    });
+  }
+
   /** Records a clean shutdown of the node. */
   stop(nowMs: number): void {
     this.update([], nowMs);

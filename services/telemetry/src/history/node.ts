@@ -13,7 +13,7 @@
 import { conditionsKind } from '../records/conditions.js';
 import type { Feature, NoSettings } from '../feature/feature.js';
 import type { Needs } from '../feature/needs.js';
-import { openHistory } from './history.js';
+import { type HistoryOptions, openHistory } from './history.js';
 
 export const historyFile = { name: 'history', maxBytes: 32_768, content: 'history of this machine' } as const;
 export const recentHistoryFile = {
@@ -23,8 +23,8 @@ export const recentHistoryFile = {
   isOverwritten: true,
 } as const;
 
-export const historyFeature: Feature<NoSettings, Needs<'storage'>> = {
-  start: async ({ self, network, publish, storage, clock, guard }) => {
+export const historyFeature: Feature<NoSettings, Needs<'storage'> & Pick<HistoryOptions, 'lastHeardMs'>> = {
+  start: async ({ self, network, publish, storage, lastHeardMs, clock, guard }) => {
     const history = await openHistory({
       files: { whole: storage(historyFile), recent: storage(recentHistoryFile) },
       publish,
@@ -33,6 +33,7 @@ export const historyFeature: Feature<NoSettings, Needs<'storage'>> = {
       phase: Number.parseInt(self.id.slice(2, 6), 16) / 0x1_0000,
       clock,
       predecessor: () => network.predecessor(),
+      lastHeardMs,
       version: self.version,
       nodeCount: () => network.nodeCount(),
     });

@@ -41,7 +41,7 @@ async function join(
     ask: ({ ticket, nodes, payload }) => {
       onAsked(nodes);
       for (const id of nodes) emit(others[Number(id)], { type: 'question-received', question: ticket, payload });
-      emit(joiner, { type: 'question-ended', ticket });
+      setImmediate(() => emit(joiner, { type: 'question-ended', ticket }));
     },
   });
   const others = peers.map(({ value, isFirstRun = false }, index) => {

@@ -1,9 +1,9 @@
 /**
- * Lets the past of sites and workloads outlast the machines (PROTOCOL 7.13).
+ * Lets incidents and the past of sites and workloads outlast the machines (PROTOCOL 7.13).
  *
  * Every node derives that past from the gossip, and stores it as the state of a feature. So the loss of a machine loses
- * nothing, and needs no drain. Only a node that is new or was away lacks a part. Whenever a node finds its first peer, it
- * therefore fetches the copies of a few peers, and each feature merges these copies into its state (confirmed-entries.ts).
+ * nothing, and needs no drain. Only a node that is new or was away lacks a part. Whenever a node finds its first peer or
+ * returns from a long stall, it therefore fetches the copies of a few peers, and each feature merges these copies into its state (confirmed-entries.ts).
  * Some states are also fetched when a split has healed. Nothing is sent at other times.
  */
 import type { EngineEvent, NodeId } from '@starling/gossip';
@@ -34,7 +34,7 @@ interface SharedState {
   /** True once this node has had the chance to learn the past, so that a lacking entry counts against that entry. */
   isSettled: boolean;
   /** The answers for the pages of this node's copy, while peers fetch that copy. */
-  answers: readonly Uint8Array[] | null;
+  answers: Promise<readonly Uint8Array[]> | null;
 }
 
 type PageOfPeer = readonly [NodeId, Page];
@@ -59,12 +59,15 @@ export function ofCluster<Value, Stored>(
   return { ...declaration, name: `${declaration.name} ${scope}` };
 }
 
-export const handoverFeature: Provider<NoSettings, Needs<'questions'>, Needs<'handOver'>> = {
-  fallbacks: { handOver: () => undefined },
+export const handoverFeature: Provider<NoSettings, Needs<'questions'>, Needs<'handOver' | 'askPeersAgain'>> = {
+  fallbacks: { handOver: () => undefined, askPeersAgain: () => undefined },
   start: (context) => {
     const handover = new Handover({ ...context, isFirstRun: context.self.isFirstRun === true });
     return {
-      offers: { handOver: (declaration, heir) => handover.add(declaration, heir) },
+      offers: {
+        handOver: (declaration, heir) => handover.add(declaration, heir),
+        askPeersAgain: () => handover.askAgain(),
+      },
       onEvent: (event) => handover.onEvent(event),
       stop: () => handover.stop(),
     };
@@ -109,7 +112,11 @@ export class Handover {
     const asked = decodePageQuestion(event.payload);
     if (asked === null) return;
     const { scheduler, questions } = this.#options;
-    scheduler.after(0, () => questions.answer(event.question, this.#answerTo(asked)));
+    scheduler.after(0, async () => questions.answer(event.question, await this.#answerTo(asked)));
+  }
+
+  askAgain(): void {
+    this.#scheduleRound('join', 0);
   }
 
   stop(): void {
@@ -126,15 +133,19 @@ export class Handover {
     this.#scheduleRound('split', 0);
   }
 
-  #answerTo({ name, page }: PageQuestion): Uint8Array {
-    const { scheduler, log } = this.#options;
+  async #answerTo({ name, page }: PageQuestion): Promise<Uint8Array> {
     const state = this.#states.get(name);
     if (state?.answers === null) {
-      state.answers = encodePages(formatState(state.declaration, state.heir.current()), state.isSettled) ?? [];
-      if (state.answers.length === 0) log.warn(`New nodes do not get the ${state.declaration.content}: too large`);
-      scheduler.after(copyLifetimeMs, () => (state.answers = null));
+      state.answers = this.#pagesOf(state);
+      this.#options.scheduler.after(copyLifetimeMs, () => (state.answers = null));
     }
-    return state?.answers[page] ?? noCopyAnswer;
+    return (await state?.answers)?.[page] ?? noCopyAnswer;
+  }
+
+  async #pagesOf({ declaration, heir, isSettled }: SharedState): Promise<readonly Uint8Array[]> {
+    const pages = encodePages(formatState(declaration, await heir.current()), isSettled) ?? [];
+    if (pages.length === 0) this.#options.log.warn(`New nodes do not get the ${declaration.content}: too large`);
+    return pages;
   }
 
   #scheduleRound(occasion: Occasion, round: number): void {
@@ -144,7 +155,9 @@ export class Handover {
     const task = this.#options.scheduler.after(pauseMs, async () => {
       this.#scheduleRound(occasion, round + 1);
       for (const state of this.#states.values()) {
-        if (occasion === 'join' || state.heir.isMergedAfterSplit === true) await this.#inherit(state);
+        const isDue = occasion === 'join' || state.heir.isMergedAfterSplit === true;
+        if (isDue && state.heir.isWanted?.() !== false) await this.#inherit(state);
+        if (occasion === 'join' && this.#peersByConnection.size > 0) state.heir.onAsked?.();
         state.isSettled ||= occasion === 'join' && round === roundPausesMs.length - 1;
       }
     });

@@ -31,7 +31,7 @@ import { proofOf } from './node-proof.js';
 import type { NodeRecord } from './node-record.js';
 import { NodeTable } from './node-table.js';
 import type { LongRecapReader } from './past/long-past.js';
-import { NetworkPast } from './past/network-past.js';
+import { NetworkPast, type SharedPast } from './past/network-past.js';
 import { NodeHistory } from './past/node-history.js';
 import { nodesOfRemovedPods } from './removed-pods.js';
 import type { NetworkStateOptions } from './view-options.js';
@@ -44,11 +44,12 @@ export class NetworkState implements NetworkReader {
   readonly #table: NodeTable;
   readonly #past: NetworkPast;
   readonly #updater: ViewUpdater;
+  #waitingSince: () => Now | null = () => null;
 
   constructor(options: NetworkStateOptions) {
     this.#table = new NodeTable(options);
     this.#past = new NetworkPast(this.#table);
-    this.#updater = new ViewUpdater(this.#table, this.#past.recent);
+    this.#updater = new ViewUpdater(this.#table, this.#past);
   }
 
   /** Updates this node's picture of the network. Call this method for every event of the gossip engine, in order. */
@@ -83,6 +84,16 @@ export class NetworkState implements NetworkReader {
     this.#past.ownLongRecap = read;
   }
 
+  /** Lets this node count as catching up while the function returns a time, unless this node is cut off. */
+  provideWait(waitingSince: () => Now | null): void {
+    this.#waitingSince = waitingSince;
+  }
+
+  /** The parts of the past that nodes hand to each other. */
+  get sharedPast(): SharedPast {
+    return this.#past;
+  }
+
   subscribe(listener: Partial<ChangeListener>): () => void {
     return this.#table.subscribe(listener);
   }
@@ -90,7 +101,8 @@ export class NetworkState implements NetworkReader {
   asOf(): AsOf {
     const { self, name, clock, isTelemetryOnly } = this.#table.options;
     const { cutOffSince, waitingSince, noSeedSince } = this.#updater.isolation;
-    const { catchingUpSince, isFetchingHistories } = this.#updater;
+    const { isFetchingHistories } = this.#updater;
+    const catchingUpSince = this.#updater.catchingUpSince ?? (cutOffSince === null ? this.#waitingSince() : null);
     return {
       node: self,
       name: this.#table.nameOf(self) ?? name,

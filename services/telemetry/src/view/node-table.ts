@@ -1,6 +1,6 @@
 /** The nodes that this node knows, their timeline, and the listeners for their changes. */
 import type { Absence } from '@starling/contract';
-import { limits, type NodeId, type Now } from '@starling/gossip';
+import { limits, type NodeId, type Now, type StoredBundle } from '@starling/gossip';
 import type { ChangeListener, NodeChange } from './network-reader.js';
 import { EventTimeline } from './event-timeline.js';
 import type { MetricRegistry } from './metric-registry.js';
@@ -24,10 +24,15 @@ export class NodeTable {
     (event) => this.notify((listener) => listener.onTimelineEvent?.(event)),
   );
   readonly #listeners = new Set<Partial<ChangeListener>>();
+  /** The bundles of each absent node, because the engine drops the bundles before it reports that node as forgotten. */
+  readonly #lastBundles = new Map<NodeId, readonly StoredBundle[]>();
 
   constructor(options: NetworkStateOptions) {
     this.options = options;
-    this.sources = new NodeSources((id) => options.bundlesOf(id), options.kinds);
+    this.sources = new NodeSources((id) => {
+      const bundles = options.bundlesOf(id);
+      return bundles.length > 0 ? bundles : (this.#lastBundles.get(id) ?? bundles);
+    }, options.kinds);
     this.metrics = this.sources.metrics;
   }
 
@@ -52,6 +57,7 @@ export class NodeTable {
     node.metrics.release();
     this.sources.records.forget(node.id);
     this.nodes.delete(node.id);
+    this.#lastBundles.delete(node.id);
   }
 
   /**
@@ -80,6 +86,8 @@ export class NodeTable {
   notifyChanged(id: NodeId, change: NodeChange = 'state'): void {
     const node = this.nodes.get(id);
     if (node !== undefined) node.cachedStatus = null;
+    if (node === undefined || node.state === 'alive') this.#lastBundles.delete(id);
+    else this.#lastBundles.set(id, node.bundles());
     this.notify((listener) => listener.onNodeChanged?.(id, change));
   }
 }

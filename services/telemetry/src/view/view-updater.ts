@@ -15,7 +15,8 @@ import { printableReason } from './event-timeline.js';
 import { describeIsolation, Isolation } from './isolation.js';
 import type { NodeRecord } from './node-record.js';
 import { type NodeTable, podUidLabel } from './node-table.js';
-import type { RecentSamples, SampleContext } from './past/recent-samples.js';
+import type { NetworkPast } from './past/network-past.js';
+import type { SampleContext } from './past/recent-samples.js';
 import { PeerList } from './peer-list.js';
 
 /**
@@ -53,13 +54,13 @@ export class ViewUpdater {
   /** The words for the timeline when this node has a peer again. */
   #endOfIsolation = '';
   readonly #table: NodeTable;
-  readonly #recent: RecentSamples;
+  readonly #past: NetworkPast;
   readonly #recordListeners: { readonly kind: number; readonly listener: (node: NodeId, value: unknown) => void }[] =
     [];
 
-  constructor(table: NodeTable, recent: RecentSamples) {
+  constructor(table: NodeTable, past: NetworkPast) {
     this.#table = table;
-    this.#recent = recent;
+    this.#past = past;
     this.unreadable = Object.fromEntries(table.options.kinds.map(({ name }) => [name, 0]));
     this.anomalies = new Anomalies(table);
     this.isolation = new Isolation(table.options.clock.now(), table.options.areSeedsRunningNodes);
@@ -158,6 +159,7 @@ export class ViewUpdater {
     const isUnbroken = node.state === 'alive' && node.incarnation === bundle.incarnation;
     const unbrokenMs = isUnbroken ? now.monotonicMs - node.stateSinceMs : 0;
     const previous = event.kinds.map((kind) => node.records.cached(kind));
+    if (node.incarnation > 0 && bundle.incarnation > node.incarnation) this.#past.onRestart(node);
     const isDescribed = node.merge(event, now.monotonicMs);
     this.#hideFailureOfDeparted(node);
     node.cachedStatus = null;
@@ -193,7 +195,7 @@ export class ViewUpdater {
     if (sample === null) return;
     const { incarnation } = bundle;
     const store = ({ previous, isAfterBreak = false }: SampleContext): number | undefined =>
-      this.#recent.add(node.id, sample.metrics, sample.values, atMs, {
+      this.#past.recent.add(node.id, sample.metrics, sample.values, atMs, {
         unbrokenMs,
         incarnation,
         previous,
@@ -309,6 +311,7 @@ export class ViewUpdater {
     if (node === undefined) return;
     const text = isRevoked ? `${node.name} was revoked.` : `${node.name} was removed from the list of nodes.`;
     this.#table.timeline.add('forgotten', id, text, now);
+    this.#past.onForgotten(node, now);
     this.#table.delete(node);
     this.anomalies.forget(id);
     this.#table.notify((listener) => listener.onNodeForgotten?.(id));

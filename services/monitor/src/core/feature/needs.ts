@@ -3,8 +3,9 @@
  * from its line in node-features.ts. If a need comes from a feature outside `core/`, the needing feature declares its type.
  */
 import type { Finding, Peer } from '@starling/contract';
-import type { MetricDefinition, NodeId } from '@starling/gossip';
+import type { MetricDefinition, NodeId, Now } from '@starling/gossip';
 import type { ListServices, NodeServices as TelemetryServices } from '@starling/telemetry/feature/needs';
+import type { SharedPast } from '@starling/telemetry/view/past/network-past';
 import type { Probes } from '../../platform/probes/probes.js';
 import type { Graph } from '../causes/graph.js';
 import type { Subject } from '../causes/subject.js';
@@ -51,6 +52,8 @@ export interface NodeServices extends TelemetryServices {
   readonly openReceiverTransport: (context: ReceiverContext) => ReceiverTransport;
   /** Merges incidents with the incidents in the signed histories of all nodes. This is costly. */
   readonly withSignedIncidents: (logged: readonly LoggedIncident[]) => Promise<readonly LoggedIncident[]>;
+  /** The recent values and the forgotten nodes in this node's view. */
+  readonly networkPast: SharedPast;
   /** Calls the `explainCondition` hooks of all features. */
   readonly explanations: (rule: string, metric: MetricDefinition, hasBegun?: boolean) => readonly Explanation[];
   /** Calls the `lookForCause` hooks of all features, for evidence that is too weak for a finding. */
@@ -73,8 +76,13 @@ export interface FindingResults {
   readonly withSilences: (findings: readonly Finding[], view: FinderView) => readonly Finding[];
   /** Returns the incident log, as of the last computation. */
   readonly loggedIncidents: () => readonly LoggedIncident[];
-  /** Adds incidents that have ended, and that other nodes have seen, to the incident log. */
+  /** Adds ended incidents that other nodes have seen to the incident log. An entry with a known id replaces that entry. */
   readonly adoptIncidents: (incidents: readonly LoggedIncident[]) => void;
+  /**
+   * Suspends the evaluation while `waitingSince` returns a time, unless this node is cut off. The node then counts as
+   * catching up. Call the returned function when the wait has ended.
+   */
+  readonly holdFindings: (waitingSince: () => Now | null) => () => void;
   /** Pass this switch to each table of exceptions (core/findings/exceptions.ts). */
   readonly exceptions: ExceptionSwitch;
 }

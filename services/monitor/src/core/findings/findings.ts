@@ -19,7 +19,7 @@ import { ProblemTracker } from '../incidents/tracker.js';
 import { watchedChecksOf } from '../policy/removed-check.js';
 import type { ReviewStage, RunningFeature } from '../feature/feature.js';
 import type { FindingResults, Needs } from '../feature/needs.js';
-import { currentViewOf, type FinderView, runFinders } from './finder.js';
+import { currentViewOf, type Finder, type FinderView, runFinders } from './finder.js';
 import { isAbsence, kindOf } from './finding-kinds.js';
 import { allExceptions, type ExceptionSwitch } from './exceptions.js';
 import { ViewTracker } from './view-tracker.js';
@@ -48,6 +48,8 @@ export interface RecordAdvisers {
 interface Advisers extends Needs<'policy' | 'rule' | 'removalOf'>, RecordAdvisers {
   /** Returns true if any node has notified people of the finding, and not yet of its end. */
   readonly isAnnounced: (finding: Finding) => boolean;
+  /** The only finder that runs while the evaluation is on hold. */
+  readonly findWhileHeld: Finder;
 }
 
 const unchanged: Annotator = (findings) => findings;
@@ -68,6 +70,8 @@ type FindingsView = Parameters<typeof currentViewOf>[0] & {
   clockErrorMs?(): number;
   /** Returns a number that grows with each change of a record of this kind. Without it, every finder runs each time. */
   recordRevision?(kind: number): number;
+  /** Lets this node count as catching up while the function returns a time, unless this node is cut off. */
+  provideWait?(waitingSince: () => Now | null): void;
   nodeCount(): number;
   conditionStartMs(node: string, id: string): number | undefined;
 };
@@ -118,6 +122,9 @@ export class Findings {
   readonly #harmSearch = new HarmSearch(kindOf, (testTimeOf) => {
     for (const feature of this.#features) feature.lookForHarm?.(testTimeOf);
   });
+  #waitingSince: () => Now | null = () => null;
+  /** The findings of the last computation that was not on hold. */
+  #evaluated: readonly Finding[] = [];
   #hasNewRecord = false;
   /** The findings that were computed last, by their keys. */
   #listed: ReadonlyMap<string, Finding> = new Map();
@@ -143,6 +150,11 @@ export class Findings {
       withSilences: (findings, finderView) => this.#review('silence', findings, finderView, this.#graph),
       loggedIncidents: () => this.log.incidents,
       adoptIncidents: (incidents) => this.log.adopt(incidents),
+      holdFindings: (waitingSince) => {
+        this.#waitingSince = waitingSince;
+        view.provideWait?.(waitingSince);
+        return (): void => this.#onStateChanged();
+      },
       exceptions,
     };
     view.subscribe({
@@ -254,6 +266,12 @@ export class Findings {
     this.#hasNewRecord = false;
     this.#isOutdated = false;
     const currentView = currentViewOf(this.#view);
+    if (this.#waitingSince() !== null && currentView.asOf.catchingUpSince !== undefined) {
+      // Finders have a state, so even a result that is dropped would leave traces of the outdated view.
+      const { findWhileHeld = () => [] } = this.#advisers;
+      const held = runFinders([findWhileHeld], currentView);
+      return sortFindings([...this.#evaluated.filter(({ key }) => held.every((other) => other.key !== key)), ...held]);
+    }
     const view = this.#viewTracker?.track(currentView) ?? currentView;
     const results: Finding[][] = [];
     for (const finder of this.#features.flatMap((feature) => feature.findings ?? [])) {
@@ -329,7 +347,8 @@ export class Findings {
     this.#isComputing = false;
     this.#causeSearch.update(findings, graph, view.asOf.node);
     this.#harmSearch.update(reviewed, graph, this.exceptions);
-    return sortFindings(findings.map((finding) => this.#tracker.annotate(finding)));
+    this.#evaluated = sortFindings(findings.map((finding) => this.#tracker.annotate(finding)));
+    return this.#evaluated;
   }
 
   /** Adds to the finding about a missing machine the problems that the machine had last, which often tell why it is gone. */

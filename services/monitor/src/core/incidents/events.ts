@@ -49,7 +49,7 @@ export function eventsOfIncident(incident: LoggedIncident): TimelineEvent[] {
     ...(!isPresence && isOfNetwork && { nodes: subject.type === 'zone' ? [] : subject.nodes }),
   };
   const firstText = steps.find((step) => step.severity === severity)?.text ?? finding.text;
-  const text = `${withText(finding, firstText).sentence}.`;
+  const text = `${withText(finding, firstText).sentence}${outcome === 'unknown' ? '; end not seen' : ''}.`;
   const start: TimelineEvent = { type, ...common, time: new Date(startMs).toISOString(), text };
   if (outcome !== 'resolved' && outcome !== 'withdrawn') return [start];
   const time = new Date(lastMs).toISOString();

@@ -359,13 +359,13 @@ describe('after a restart of the node', () => {
     );
   });
 
-  it('an incident whose end was missed covers the time until the crash, and not the days after it', () => {
+  it('an incident whose end was missed ends at its last sighting', () => {
     const before = new Rig();
     before.see(2, missing(1));
     const rig = before.restarted(5_000);
     rig.see(5_001, missing(4_000));
     expect(rig.summary).toEqual([
-      ['missing', 1, 12, 'unknown'],
+      ['missing', 1, 2, 'unknown'],
       ['missing', 4_000, null, 'open'],
     ]);
   });

@@ -5,6 +5,7 @@ import { isAbsence, isHarm, isOutage, kindOf } from '../findings/finding-kinds.j
 import { ClockSteps } from '@starling/telemetry/machine/clock-steps';
 import { compareBadness, type LoggedIncident, withTextOf } from './incident.js';
 import { LiveIncidents } from './live-incidents.js';
+import { isDatedByReturn, type OwnAbsence } from './own-absence.js';
 import { type Problem, rootOf } from './problem.js';
 import { causeStartMsOf, stepLimits, stepOf, withStep } from './steps.js';
 import { KeptTitles } from './titles.js';
@@ -28,8 +29,8 @@ export const incidentLimits = {
   /** An incident keeps its first leads. */
   maxLeads: 12,
   /**
-   * Open incidents are saved at least this often. If this node crashes, its open incidents are assumed to have
-   * continued for up to this long after the last save.
+   * Open incidents are saved at least this often. After a crash, a finding can continue an incident that was last saved
+   * this long ago.
    */
   saveIntervalMs: 10 * 60_000,
 } as const;
@@ -73,6 +74,7 @@ export class IncidentLog {
   readonly #clockSteps: ClockSteps;
   /** Unix time at which this process started. */
   #runStartMs: number;
+  #lastStall: OwnAbsence | undefined;
   readonly #byId = new Map<string, LoggedIncident>();
   /** The id of the latest incident for each finding, by the finding's key. */
   readonly #newestIds = new Map<string, string>();
@@ -107,27 +109,32 @@ export class IncidentLog {
   }
 
   /**
-   * Restores the incidents that were saved before a restart. An incident that was still open is closed with the outcome
-   * `unknown`. It is reopened if its finding appears again.
+   * Restores the incidents that were saved before a restart. An incident that was still open ends at its last
+   * sighting, with the outcome `unknown`. It is reopened if its finding appears again.
    */
   restore(saved: readonly LoggedIncident[]): void {
     for (const incident of [...saved].sort((a, b) => a.startMs - b.startMs)) {
       const { outcome, lastMs, finding } = incident;
-      const endMs = Math.max(lastMs, Math.min(this.#runStartMs, lastMs + incidentLimits.saveIntervalMs));
       const mayLackEnd = lastMs > this.#runStartMs - unsentEndMs && lastMs - incident.startMs >= minAnnouncedMs;
       if ((outcome === 'open' || mayLackEnd) && !isTransient(finding)) this.interrupted.set(finding.key, finding);
-      this.#put(outcome === 'open' ? { ...incident, outcome: 'unknown', lastMs: endMs } : incident);
+      this.#put(outcome === 'open' ? { ...incident, outcome: 'unknown' } : incident);
     }
     this.#dropOldest();
   }
 
-  /** Adds ended incidents that this node did not see. No present finding continues such an entry. */
-  adopt(ended: readonly LoggedIncident[]): void {
-    for (const incident of ended.filter(({ id }) => !this.#byId.has(id))) {
-      this.#byId.set(incident.id, incident);
-      this.onChange(incident);
+  /** Replaces entries by their corrected versions, and adds ended incidents. No present finding continues an added entry. */
+  adopt(incidents: readonly LoggedIncident[]): void {
+    for (const incident of incidents) {
+      if (this.#byId.has(incident.id)) this.#put(incident);
+      else this.#byId.set(incident.id, incident);
+      if (incident.outcome !== 'open') this.onChange(incident);
     }
     this.#dropOldest();
+  }
+
+  /** A problem that is gone right after the stall may have ended at any time during the stall. */
+  onStall(stall: OwnAbsence): void {
+    this.#lastStall = stall;
   }
 
   /**
@@ -223,7 +230,9 @@ export class IncidentLog {
     const isOpen = entry.outcome === 'open';
     if (problem.state === 'ended' ? isOpen || wasJustReplaced : isOpen && isReplaced) {
       const { outcome = 'replaced', atMs = nowMs } = problem.end ?? {};
-      this.#change({ ...entry, finding, outcome, lastMs: Math.max(entry.startMs, atMs) });
+      this.#change(
+        withoutMissedEnd({ ...entry, finding, outcome, lastMs: Math.max(entry.startMs, atMs) }, this.#lastStall),
+      );
     } else if (finding.causeKey !== entry.finding.causeKey) this.#put({ ...entry, finding });
   }
 
@@ -260,15 +269,21 @@ export class IncidentLog {
     if (newest === undefined || this.#live.isFinal(newest)) return undefined;
     if (startMs <= newest.startMs + sameStartMs) return newest;
     if (newest.outcome === 'open' && finding.since === null) return newest;
+    const lastMs = this.#latestRunMsOf(newest);
     // An entry is dated at the suspicion that came before its finding, and a restart forgets that suspicion.
-    if (newest.outcome === 'unknown' && startMs <= Math.min(newest.lastMs, newest.startMs + newOccurrenceMs))
-      return newest;
+    if (newest.outcome === 'unknown' && startMs <= Math.min(lastMs, newest.startMs + newOccurrenceMs)) return newest;
     // The finding began later than its last incident. That does not prove a new problem, because most findings get a
     // new start time when this node restarts. Only rule alerts and missing nodes keep their start time across a
     // restart, so they get a new incident.
     const mayHaveLasted =
       newest.outcome === 'open' || (newest.outcome === 'unknown' && !finding.isCondition && !isAbsence(finding));
-    return mayHaveLasted && startMs <= newest.lastMs + newOccurrenceMs ? newest : undefined;
+    return mayHaveLasted && startMs <= lastMs + newOccurrenceMs ? newest : undefined;
+  }
+
+  /** Returns the latest time at which this node may have seen the entry. A crash loses the sightings since the last save. */
+  #latestRunMsOf({ outcome, lastMs, finding }: LoggedIncident): number {
+    if (outcome !== 'unknown' || !this.interrupted.has(finding.key)) return lastMs;
+    return Math.max(lastMs, Math.min(this.#runStartMs, lastMs + incidentLimits.saveIntervalMs));
   }
 
   #open(problem: Problem, nowMs: number): void {
@@ -296,7 +311,14 @@ export class IncidentLog {
     // Carry over fields that only the entry's earlier finding has, such as the list of preceding changes. Do not carry
     // over the fields that describe the present moment.
     const { isQuiet: _isQuiet, quietReasons: _quietReasons, ...earlier } = known.finding;
-    const { silence: _silence, suspicion: _suspicion, harm: _harm, leads, ...kept } = earlier;
+    const {
+      silence: _silence,
+      suspicion: _suspicion,
+      harm: _harm,
+      unacknowledged: _unacknowledged,
+      leads,
+      ...kept
+    } = earlier;
     // An entry from before a restart may have a worse text than the tracker knows.
     const worst = compareBadness(known.finding, problem.worst) > 0 ? known.finding : problem.worst;
     const isPaused = isTransient(finding) && !isTransient(worst);
@@ -311,8 +333,8 @@ export class IncidentLog {
       steps: withStep(known, finding, nowMs),
       ...((leads ?? finding.leads) && { seenLeads: mergeLeads(known.seenLeads, leads, finding.leads) }),
       ...(toldTitle !== undefined && { toldTitle }),
-      ...(finding.acknowledged && {
-        acknowledgements: withAcknowledgement(known.acknowledgements, finding.acknowledged),
+      ...((finding.acknowledged ?? known.acknowledgements) && {
+        acknowledgements: acknowledgementsAfter(known.acknowledgements ?? [], finding),
       }),
     };
     if (!this.#datedHere.has(known.id)) this.#datedHere.set(known.id, 'last');
@@ -353,6 +375,13 @@ export class IncidentLog {
   }
 }
 
+/** Takes back a recovery that this node has noticed only because a stall was over. */
+function withoutMissedEnd(ended: LoggedIncident, stall: OwnAbsence | undefined): LoggedIncident {
+  const { outcome, startMs, lastMs } = ended;
+  if (stall === undefined || outcome !== 'resolved' || startMs >= stall.fromMs || lastMs < stall.untilMs) return ended;
+  return isDatedByReturn(lastMs, stall) ? { ...ended, outcome: 'unknown', lastMs: stall.fromMs } : ended;
+}
+
 function findingStartMsOf({ startMs, findingAgeMs = 0 }: LoggedIncident): number {
   return startMs - findingAgeMs;
 }
@@ -381,9 +410,11 @@ function mergeLeads(...lists: readonly (readonly Lead[] | undefined)[]): Lead[] 
 type Acknowledgements = NonNullable<LoggedIncident['acknowledgements']>;
 
 /** The gossip holds only the latest acknowledgement of an incident, so the log collects them. */
-function withAcknowledgement(known: Acknowledgements | undefined, latest: Acknowledgements[number]): Acknowledgements {
-  if (known?.some(({ time, by }) => time === latest.time && by === latest.by)) return known;
-  return [...(known ?? []).slice(0, incidentLimits.maxAcknowledgements - 1), latest];
+function acknowledgementsAfter(known: Acknowledgements, { acknowledged, unacknowledged }: Finding): Acknowledgements {
+  const last = known.at(-1);
+  if (unacknowledged && last && !last.withdrawn) return [...known.slice(0, -1), { ...last, withdrawn: unacknowledged }];
+  if (!acknowledged || known.some(({ time, by }) => time === acknowledged.time && by === acknowledged.by)) return known;
+  return [...known.slice(0, incidentLimits.maxAcknowledgements - 1), acknowledged];
 }
 
 function countUp(counts: Map<string, number>, node: string): number {

@@ -15,7 +15,6 @@ import type { Feature, RunningFeature } from '../../core/feature/feature.js';
 import { FeatureStartError, type Reading } from '@starling/telemetry/feature/feature';
 import type { Needs } from '../../core/feature/needs.js';
 import { kubeletGraph, machineFindings, reviewAbsences } from './findings.js';
-import { handOverIncidents } from './incident-handover.js';
 import { kubeletDiskReadings, quietImageCache } from './kubelet-disk.js';
 import { schedulingHandler } from './scheduling.js';
 import { watchMachines } from './watcher.js';
@@ -32,16 +31,12 @@ const settings = {
   ),
 } as const;
 
-export const machinesFeature: Feature<
-  typeof settings,
-  Needs<'handOver' | 'loggedIncidents' | 'adoptIncidents' | 'retire'>
-> = {
+export const machinesFeature: Feature<typeof settings, Needs<'retire'>> = {
   settings,
   start: (context): RunningFeature => {
     const { daemonSet, machineGrace, containers } = context.settings;
     const cluster = daemonSet === null ? undefined : context.machine.cluster(daemonSet);
     if (cluster === null) throw new FeatureStartError('STARLING_DAEMON_SET needs STARLING_MACHINE');
-    if (cluster !== undefined) handOverIncidents(context);
     const watcher = cluster && watchMachines(context, cluster, machineGrace, containers !== 'off');
     const hasKubelet = context.machine.root !== '' && 'KUBERNETES_SERVICE_HOST' in process.env;
     let kubeletDisks: readonly Reading[] = [];

@@ -165,7 +165,8 @@ export const membershipKinds: FindingKinds = {
   'catching-up': {
     class: 'monitoring',
     phrases: ['is catching up', 'are catching up'],
-    meaning: 'A node has just started and is still fetching a large network. This finding sends no notification.',
+    meaning:
+      'A node has just started or stalled, and is still asking its peers or fetching a large network. This finding sends no notification.',
     advice: 'Wait, or ask another node.',
     isTransient: true,
   },

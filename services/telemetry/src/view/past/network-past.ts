@@ -3,6 +3,7 @@ import {
   type HistorySeries,
   mainMetrics,
   type NodeSummary,
+  qualifiedNameOf,
   selectMetrics,
   type TimelineEvent,
 } from '@starling/contract';
@@ -12,11 +13,14 @@ import { flatMapInSlices } from '@starling/runtime';
 import type { EventSelection, HistorySelection, IncidentMapper, TimeRange } from '../network-reader.js';
 import type { NodeRecord } from '../node-record.js';
 import type { NodeTable } from '../node-table.js';
+import { FormerNodes } from './former-nodes.js';
 import { isLongRange, longMetricsOf, type LongRecapReader } from './long-past.js';
 import { isDuringOutage, isNearOutage, lifecycleEvents } from './lifecycle-events.js';
 import { NodeHistory } from './node-history.js';
+import { sampledValues } from './node-past.js';
+import { rangeOfCopy, type RecentCopy, valuesInCopies } from './recent-copy.js';
 import { RecentSamples } from './recent-samples.js';
-import { maxCalmGapMs } from './resample.js';
+import { maxCalmGapMs, type PastValues, resample, valueAt } from './resample.js';
 
 /**
  * To find a metric's value at a past moment, look at most this many publishing intervals further back. A running node
@@ -26,6 +30,9 @@ const sampleMargin = 12;
 
 /** Maximum number of events in one response. The newest events are kept. */
 const maxEvents = 5_000;
+
+/** A copy for a peer names this many nodes, which have restarted last. */
+const maxLastHeard = 1_000;
 
 /** Neither the incident log nor a published history has these events. Only this node's stream has them. */
 const unrecordedTypes: ReadonlySet<TimelineEvent['type']> = new Set([
@@ -37,14 +44,77 @@ const unrecordedTypes: ReadonlySet<TimelineEvent['type']> = new Set([
   'peer-down',
 ]);
 
+export type SharedPast = Pick<NetworkPast, 'former' | 'recentCopy' | 'inherit'>;
+
 export class NetworkPast {
   readonly recent = new RecentSamples();
+  readonly former = new FormerNodes();
   /** Reads this machine's own month and year of history; undefined until the history feature has started. */
   ownLongRecap: LongRecapReader | undefined;
   readonly #table: NodeTable;
+  /** The recent values that the peers have handed on, by node and metric. */
+  #inherited: ReadonlyMap<NodeId, ReadonlyMap<string, PastValues>> = new Map();
+  /** This node has no recent values from before this time of the monotonic clock. */
+  #knownSinceMs: number;
+  /** When this node last heard the previous run of each node that has restarted, on the monotonic clock. */
+  readonly #lastHeardMs = new Map<NodeId, number>();
 
   constructor(table: NodeTable) {
     this.#table = table;
+    this.#knownSinceMs = table.options.clock.now().monotonicMs;
+  }
+
+  /** Call it before the first record of a node's new run is merged. */
+  onRestart({ id, lastSeenAtMs }: NodeRecord): void {
+    this.#lastHeardMs.delete(id);
+    this.#lastHeardMs.set(id, lastSeenAtMs);
+  }
+
+  /** Call it before the node is deleted from the table. */
+  onForgotten(node: NodeRecord, now: Now): void {
+    this.#lastHeardMs.delete(node.id);
+    // The old records of a forgotten node can return for a moment, and must not prolong its membership.
+    if (this.former.all.some(({ id, incarnation }) => id === node.id && incarnation >= node.incarnation)) return;
+    this.former.add([this.#historyOf(node).outline(now)], now.wallMs);
+  }
+
+  /** @param errorMs how far the clock of this node is ahead of most clocks */
+  async recentCopy(errorMs: number): Promise<RecentCopy> {
+    const { nodes, metrics: registry, options } = this.#table;
+    const now = options.clock.now();
+    const offsetMs = now.wallMs - now.monotonicMs;
+    const knownMs = now.monotonicMs - this.#knownSinceMs;
+    const range = rangeOfCopy(now.wallMs - errorMs, knownMs, nodes.size);
+    const ownRange = { ...range, fromMs: range.fromMs + errorMs };
+    const ids = range.steps === 0 ? [] : [...nodes.keys()];
+    const recent =
+      ids.length === 0 ? undefined : await this.recent.read(ownRange.fromMs - offsetMs, new Set(mainMetrics));
+    const meansOf = (id: NodeId): Record<string, (number | null)[]> => {
+      const lists = [...(recent?.get(id) ?? [])].map(([metric, samples]) => {
+        const own = sampledValues(samples, registry.definition(metric)?.type, offsetMs);
+        return [metric, resample(ownRange, [own, this.#inherited.get(id)?.get(metric) ?? []].flat()).means] as const;
+      });
+      return Object.fromEntries(lists);
+    };
+    const heard = [...this.#lastHeardMs]
+      .slice(-maxLastHeard)
+      .map(([id, atMs]) => [id, Math.max(0, Math.round(atMs + offsetMs - errorMs))] as const);
+    return {
+      fromMs: range.fromMs,
+      stepMs: range.stepMs,
+      means: Object.fromEntries(await flatMapInSlices(ids, (id) => [[id, meansOf(id)] as const])),
+      lastHeardMs: Object.fromEntries(heard),
+    };
+  }
+
+  /** Takes the recent values from the copies of the peers, for the times in which this node has no samples. */
+  inherit(copies: readonly RecentCopy[], errorMs: number): void {
+    const ids = [...this.#table.nodes.keys()].filter((id) => copies.some(({ means }) => Object.hasOwn(means, id)));
+    if (ids.length === 0) return;
+    this.#inherited = new Map(ids.map((id) => [id, valuesInCopies(copies, id, errorMs)]));
+    const { wallMs, monotonicMs } = this.#table.options.clock.now();
+    const startsMs = copies.map(({ fromMs }) => fromMs + errorMs - wallMs + monotonicMs);
+    this.#knownSinceMs = Math.min(this.#knownSinceMs, ...startsMs);
   }
 
   /** Returns the history of the main metrics, such as CPU and memory, or of the metrics that `selection` names. */
@@ -85,10 +155,21 @@ export class NetworkPast {
     const metrics = new Set<string>(mainMetrics);
     const marginMs = sampleMargin * Math.max(sampleIntervalMs(), maxCalmGapMs);
     const recent = await this.recent.read(atMs - now.wallMs + now.monotonicMs - marginMs, metrics);
-    return flatMapInSlices([...this.#table.nodes.values()], (node) => {
+    const members = await flatMapInSlices([...this.#table.nodes.values()], (node) => {
       const summary = this.#historyOf(node).at(atMs, now, metrics, recent.get(node.id));
       return summary === null ? [] : [summary];
     });
+    // A successor continues the history of the node that it has replaced, and so already stands for that machine.
+    const names = new Set(members.map(qualifiedNameOf));
+    const former = this.former.at(atMs).filter((node) => !names.has(qualifiedNameOf(node)));
+    const withValues = (node: NodeSummary): NodeSummary => {
+      const values = [...(node.state === 'alive' ? (recent.get(node.id) ?? []) : [])].map(([id, samples]) => {
+        const past = sampledValues(samples, this.#table.metrics.definition(id)?.type, now.wallMs - now.monotonicMs);
+        return [id, valueAt([past], atMs) ?? null] as const;
+      });
+      return { ...node, values: Object.fromEntries(values) };
+    };
+    return [...members, ...former.map(withValues)];
   }
 
   conditionStartMs(id: NodeId, conditionId: string): number | undefined {
@@ -148,6 +229,11 @@ export class NetworkPast {
 
   #historyOf(node: NodeRecord): NodeHistory {
     const isSelf = node.id === this.#table.options.self;
-    return new NodeHistory(node, this.#table.metrics, isSelf ? this.ownLongRecap : undefined);
+    return new NodeHistory(
+      node,
+      this.#table.metrics,
+      isSelf ? this.ownLongRecap : undefined,
+      this.#inherited.get(node.id),
+    );
   }
 }

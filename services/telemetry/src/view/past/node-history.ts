@@ -10,9 +10,11 @@ import type { Now, StoredBundle } from '@starling/gossip';
 import type { TimeRange } from '../network-reader.js';
 import { decodeFrom } from '../feature-records.js';
 import type { MetricRegistry } from '../metric-registry.js';
-import { type NodeRecord, seconds } from '../node-record.js';
+import type { NodeRecord } from '../node-record.js';
+import type { FormerNode } from './former-nodes.js';
 import { isLongRange, type LongRecapReader, longValuesOf } from './long-past.js';
 import { measuredPeriods, sampledValues, valuesOf } from './node-past.js';
+import { absentAt, aliveAt } from './past-status.js';
 import type { SampledValues } from './recent-samples.js';
 import { type PastValues, resample, valueAt } from './resample.js';
 
@@ -36,6 +38,7 @@ export class NodeHistory {
   readonly #node: NodeRecord;
   readonly #registry: MetricRegistry;
   readonly #ownLongRecap: LongRecapReader | undefined;
+  readonly #inherited: ReadonlyMap<string, PastValues> | undefined;
   /**
    * Caches the node's decoded 24-hour history. An instance serves a single request, so the cache cannot become stale.
    */
@@ -43,9 +46,16 @@ export class NodeHistory {
 
   /**
    * `ownLongRecap` is passed only if `node` is the local node. The function reads the month-long and year-long history
-   * from local storage, because that history is not always published.
+   * from local storage, because that history is not always published. `inherited` has the recent values that the peers
+   * have handed on, by metric id.
    */
-  constructor(node: NodeRecord, registry: MetricRegistry, ownLongRecap?: LongRecapReader) {
+  constructor(
+    node: NodeRecord,
+    registry: MetricRegistry,
+    ownLongRecap?: LongRecapReader,
+    inherited?: ReadonlyMap<string, PastValues>,
+  ) {
+    this.#inherited = inherited;
     this.#ownLongRecap = ownLongRecap;
     this.#node = node;
     this.#registry = registry;
@@ -73,6 +83,7 @@ export class NodeHistory {
       const type = this.#registry.definition(id)?.type;
       const sources = [
         ...(samples === undefined ? [] : [sampledValues(samples, type, now.wallMs - now.monotonicMs)]),
+        ...[this.#inherited?.get(id) ?? []].flat(),
         ...(published.get(id) ?? []),
       ];
       if (sources.length > 0) past.set(id, sources);
@@ -107,35 +118,36 @@ export class NodeHistory {
       return this.#absentAt(atMs, { type: 'lost', sinceMs: period.toMs, untilMs: atMs }, now);
     const conditions = incidents.flatMap((incident) => conditionAt(incident, atMs) ?? []);
     return {
-      ...this.#aliveAt(atMs, period.fromMs),
+      ...aliveAt(this.#node, atMs, period.fromMs),
       ...(conditions.length > 0 && { conditions }),
       values: Object.fromEntries(values),
     };
   }
 
-  /** Builds the status of a node that was alive at a past time, without metric values. */
-  #aliveAt(atMs: number, sinceMs: number): NodeSummary {
-    const { id, name, version, labels, incarnation } = this.#node;
-    const time = new Date(atMs).toISOString();
-    return {
-      ...{ id, name, version, labels: { ...labels }, incarnation, sequence: 0 },
-      ...{ state: 'alive', stateSinceSeconds: seconds(atMs - sinceMs), ageSeconds: 0, hops: 0, via: null, view: null },
-      ...{ sampleTime: time, slowSampleTime: time, values: {} },
-    };
-  }
-
-  #absentAt(atMs: number, { type, sinceMs, untilMs }: Outage, now: Now): NodeSummary {
-    const since = new Date(sinceMs).toISOString();
+  #absentAt(atMs: number, outage: Outage, now: Now): NodeSummary {
     // Use the node's current reason for being absent, such as an expired certificate, only if the outage has not ended.
     // An earlier outage may have had another reason.
-    const reason = untilMs === null ? this.#node.status(now, null).stopReason : undefined;
-    return {
-      ...this.#aliveAt(atMs, sinceMs),
-      ageSeconds: seconds(atMs - sinceMs),
-      ...(type === 'stopped'
-        ? { state: 'left', stopReason: reason ?? 'shut-down', leftSince: since }
-        : { state: 'failed', stopReason: reason ?? 'stopped-answering', missingSince: since }),
-    };
+    const reason = outage.untilMs === null ? this.#node.status(now, null).stopReason : undefined;
+    return absentAt(this.#node, atMs, outage, reason);
+  }
+
+  /** Returns what remains of the node if it is forgotten now. */
+  outline(now: Now): FormerNode {
+    const { id, name, version, labels, incarnation, isRetired, stateSinceMs } = this.#node;
+    const whole = (atMs: number): number => Math.max(0, Math.round(atMs));
+    const outages = this.incidents(now).flatMap(({ type, sinceMs, untilMs }) =>
+      type === 'stopped' || type === 'lost'
+        ? { type, sinceMs: whole(sinceMs), untilMs: whole(untilMs ?? now.wallMs) }
+        : [],
+    );
+    const recap = this.recap(now);
+    const startsMs = [
+      now.wallMs - now.monotonicMs + stateSinceMs,
+      ...outages.map(({ sinceMs }) => sinceMs),
+      ...(recap === null ? [] : measuredPeriods(recap)).map(({ fromMs }) => fromMs),
+    ];
+    const fromMs = whole(Math.min(...startsMs));
+    return { id, name, version, labels, incarnation, isRetired, fromMs, forgottenAtMs: whole(now.wallMs), outages };
   }
 
   /** Returns the node's incidents of the last week, with times on the local clock. */

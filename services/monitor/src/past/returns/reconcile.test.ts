@@ -1,0 +1,68 @@
+import { incidentIdOf } from '@starling/contract';
+import { formatState, parseState } from '@starling/telemetry/feature/state';
+import { expect, it } from 'vitest';
+import { completeFinding } from '../../core/findings/finder.js';
+import type { LoggedIncident } from '../../core/incidents/incident.js';
+import { type PeerLog, reconcile } from './reconcile.js';
+import { entriesOf, incidentsCopy, summariesOf } from './summaries.js';
+
+const nowMs = 1_800_000_000_000;
+const hourMs = 3_600_000;
+/** The node has started a moment ago, and its log ends three hours ago. */
+const restart = { absence: { fromMs: nowMs, untilMs: nowMs }, earliestMs: nowMs - 3 * hourMs };
+
+function outage(name: string, hoursAgo: number, severity: 'warning' | 'critical' = 'critical'): LoggedIncident {
+  const subject = { type: 'network' as const, nodes: [], name };
+  const draft = { subject, cause: 'check-down', id: `check:${name}`, severity, text: 'down: HTTP status 502' };
+  const finding = completeFinding(draft, { nameOf: String });
+  const startMs = nowMs - hoursAgo * hourMs;
+  const times = { id: incidentIdOf(finding.key, startMs), startMs, lastMs: startMs + 60_000 };
+  return { ...times, outcome: 'resolved', source: 'observed', finding, steps: [], toldTitle: `${name} is down` };
+}
+
+function peerWith(logged: readonly LoggedIncident[], presentSinceMs = 0): PeerLog {
+  const text = formatState(incidentsCopy, { presentSinceMs, summaries: summariesOf(logged, nowMs) });
+  return { presentSinceMs, entries: entriesOf(parseState(incidentsCopy, text).summaries, nowMs) };
+}
+
+const shop = outage('shop', 2);
+
+it('a node adopts an incident once, and only if two nodes have it or only one other node runs', () => {
+  const adopted = reconcile([], [peerWith([shop]), peerWith([shop]), peerWith([])], restart);
+  expect(adopted).toEqual([{ ...shop, source: 'recorded' }]);
+  expect(reconcile(adopted, [peerWith([shop]), peerWith([shop])], restart)).toEqual([]);
+  expect(reconcile([], [peerWith([shop, shop]), peerWith([])], restart)).toEqual([]);
+  expect(reconcile([], [peerWith([shop])], restart)).toEqual(adopted);
+  expect(reconcile([], [peerWith([outage('shop', -1)])], restart)).toEqual([]);
+});
+
+it('a single peer is believed about a time in which this node and the other peers were away', () => {
+  const returned = peerWith([], nowMs - hourMs);
+  expect(reconcile([], [peerWith([shop]), returned], restart)).toHaveLength(1);
+  expect(reconcile([], [peerWith([outage('shop', 5)]), returned], restart)).toEqual([]);
+});
+
+it('the peers give an end that the node has missed, and change no end that the node has seen', () => {
+  const peers = [-30_000, 0, 900_000].map((laterMs) => peerWith([{ ...shop, lastMs: shop.lastMs + laterMs }]));
+  expect(reconcile([{ ...shop, outcome: 'unknown', lastMs: shop.startMs }], peers, restart)).toEqual([shop]);
+  expect(reconcile([{ ...shop, lastMs: shop.lastMs + 20_000 }], peers, restart)).toEqual([]);
+});
+
+it('an end that no peer has seen stays unknown', () => {
+  const unfinished = { ...shop, outcome: 'unknown' } as const;
+  const own = { ...unfinished, lastMs: shop.startMs };
+  expect(reconcile([own], [peerWith([unfinished]), peerWith([unfinished])], restart)).toEqual([unfinished]);
+});
+
+it('a node with a wrong clock gives and takes the times of the other clocks', () => {
+  const ahead = { ...shop, startMs: shop.startMs + hourMs, lastMs: shop.lastMs + hourMs };
+  expect(summariesOf([ahead], nowMs + hourMs, hourMs)).toEqual(summariesOf([shop], nowMs));
+  expect(entriesOf(summariesOf([shop], nowMs), nowMs + hourMs, hourMs)).toEqual([{ ...ahead, source: 'recorded' }]);
+});
+
+it('the summaries of a long log are limited, and old warnings push out no outage', () => {
+  const warnings = Array.from({ length: 1_100 }, (_, i) => outage(`warning-${i}`, 30, 'warning'));
+  const summaries = summariesOf([...warnings, outage('shop', 500)], nowMs);
+  expect(summaries.map(({ name }) => name).filter((name) => !name.startsWith('warning'))).toEqual(['shop']);
+  expect(summaries).toHaveLength(1_000);
+});

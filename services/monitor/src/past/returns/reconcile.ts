@@ -1,0 +1,145 @@
+/** Completes the incident log with what the peers saw in this node's absence. What this node saw itself stays as it is. */
+import { groupBy } from '@starling/contract';
+import { isAbsence } from '../../core/findings/finding-kinds.js';
+import type { LoggedIncident } from '../../core/incidents/incident.js';
+import { isDatedByReturn, type OwnAbsence } from '../../core/incidents/own-absence.js';
+import { membershipOf } from './summaries.js';
+
+/** The incidents of one peer, with times on the clock of this node. */
+export interface PeerLog {
+  readonly presentSinceMs: number;
+  readonly entries: readonly LoggedIncident[];
+}
+
+export interface Return {
+  readonly absence: OwnAbsence;
+  /** The absence began no earlier than this Unix time. */
+  readonly earliestMs: number;
+}
+
+/** The entries that the peers have about one occurrence of a problem, by the number of the peer. */
+type Claims = ReadonlyMap<number, LoggedIncident>;
+
+/** Two nodes notice a start or an end up to this far apart. */
+const noticeMs = 5_000;
+
+/** Returns the entries that the log lacks, and the corrected versions of the entries that the absence has falsified. */
+export function reconcile(
+  logged: readonly LoggedIncident[],
+  peers: readonly PeerLog[],
+  ownReturn: Return,
+): LoggedIncident[] {
+  const ownByKey = groupBy(logged, ({ finding }) => finding.key);
+  const cutOff = logged.filter(({ finding }) => finding.cause === 'cut-off');
+  const changed = new Map<string, LoggedIncident>();
+  /** This node's ids of the incidents, by the ids that the peers use. */
+  const incidentIds = new Map<string, string>();
+  for (const claims of occurrencesIn(peers)) {
+    const told = agreedOn(claims);
+    const own = (ownByKey.get(told.finding.key) ?? []).filter((entry) => overlap(entry, told));
+    const ownId = own.find(({ finding }) => finding.incident !== undefined)?.finding.incident;
+    if (ownId !== undefined && told.finding.incident !== undefined) incidentIds.set(told.finding.incident, ownId);
+    for (const entry of correctionsOf(own, told, ownReturn.absence)) changed.set(entry.id, entry);
+    // A node that was cut off has its own entry for what its peers call its absence.
+    const isOwnCut =
+      isAbsence(told.finding) && cutOff.some((cut) => cut.finding.node === told.finding.node && overlap(cut, told));
+    const isMissed = own.length === 0 && told.outcome !== 'open' && told.startMs <= ownReturn.absence.untilMs;
+    const isNewId = !changed.has(told.id) && !logged.some(({ id }) => id === told.id);
+    if (isMissed && !isOwnCut && isNewId && isConfirmed(told, claims, peers, ownReturn)) changed.set(told.id, told);
+  }
+  return [...changed.values()].map((entry) => {
+    const incident = incidentIds.get(entry.finding.incident ?? '');
+    return incident === undefined ? entry : { ...entry, finding: { ...entry.finding, incident } };
+  });
+}
+
+/** Joins the entries of different peers that have the same finding at the same time. */
+function occurrencesIn(peers: readonly PeerLog[]): Claims[] {
+  const all = peers.flatMap(({ entries }, peer) => entries.map((entry) => ({ peer, entry })));
+  return [...groupBy(all, ({ entry }) => entry.finding.key).values()].flatMap((alike) => {
+    const occurrences: Map<number, LoggedIncident>[] = [];
+    for (const { peer, entry } of alike) {
+      const known = occurrences.find(
+        (claims) => !claims.has(peer) && [...claims.values()].some((other) => overlap(other, entry)),
+      );
+      if (known === undefined) occurrences.push(new Map([[peer, entry]]));
+      else known.set(peer, entry);
+    }
+    return occurrences;
+  });
+}
+
+/** Returns the entry with the median times. Only the peers that have seen the end decide about the end. */
+function agreedOn(claims: Claims): LoggedIncident {
+  const all = [...claims.values()];
+  const open = all.filter(({ outcome }) => outcome === 'open');
+  const ended = all.filter(({ outcome }) => outcome !== 'open' && outcome !== 'unknown');
+  const deciding = [ended.length >= open.length ? ended : open, all].find(({ length }) => length > 0) ?? all;
+  const startMs = medianOf(deciding.map((entry) => entry.startMs));
+  return { ...(deciding[0] as LoggedIncident), startMs, lastMs: medianOf(deciding.map((entry) => entry.lastMs)) };
+}
+
+/**
+ * One member must not be able to invent a past, so an entry needs two peers. A single peer suffices if it is the only peer,
+ * or if this node and the other peers were all away.
+ */
+function isConfirmed(told: LoggedIncident, claims: Claims, peers: readonly PeerLog[], { earliestMs }: Return): boolean {
+  if (claims.size >= Math.min(2, peers.length)) return true;
+  const isContradicted = peers.some((peer, i) => !claims.has(i) && peer.presentSinceMs <= told.startMs);
+  return !isContradicted && told.lastMs >= earliestMs;
+}
+
+/** @param own this node's entries about the occurrence */
+function correctionsOf(own: readonly LoggedIncident[], told: LoggedIncident, absence: OwnAbsence): LoggedIncident[] {
+  const inOrder = [...own].sort((a, b) => a.startMs - b.startMs);
+  return inOrder.flatMap((entry, i) => {
+    const started = i === 0 ? withToldStart(entry, told, absence) : entry;
+    // If this node has several entries for one occurrence, each entry lasts until the next entry begins.
+    const corrected = withToldEnd(started, told, absence, inOrder[i + 1]?.startMs);
+    return corrected === entry ? [] : corrected;
+  });
+}
+
+function withToldStart(entry: LoggedIncident, told: LoggedIncident, absence: OwnAbsence): LoggedIncident {
+  const earlierMs = entry.startMs - told.startMs;
+  const wasUnseen = isDatedByReturn(entry.startMs, absence) && told.startMs < absence.untilMs;
+  if (!wasUnseen || earlierMs <= noticeMs) return entry;
+  const steps = entry.steps.map((step, i) => (i === 0 ? step : { ...step, afterMs: step.afterMs + earlierMs }));
+  return { ...entry, startMs: told.startMs, steps };
+}
+
+function withToldEnd(
+  entry: LoggedIncident,
+  told: LoggedIncident,
+  absence: OwnAbsence,
+  nextMs?: number,
+): LoggedIncident {
+  const { outcome, startMs, lastMs } = entry;
+  if (told.outcome === 'open' || told.outcome === 'unknown') {
+    // The problem has lasted at least as long as the peers saw it, so a finding that fires again continues the entry.
+    const seenMs = Math.min(told.lastMs, nextMs ?? told.lastMs);
+    return outcome === 'unknown' && seenMs > lastMs ? { ...entry, lastMs: seenMs } : entry;
+  }
+  if (nextMs !== undefined) return outcome === 'unknown' ? { ...entry, outcome: 'replaced', lastMs: nextMs } : entry;
+  const isLate = isDatedByReturn(lastMs, absence) && lastMs - told.lastMs > noticeMs;
+  const wasUnseen = outcome === 'unknown' || (outcome === 'open' ? lastMs <= absence.fromMs : isLate);
+  if (!wasUnseen) return entry;
+  // The peers may have found the cause after this node had left.
+  const { role: _role, incident: _incident, causeKey: _causeKey, ...finding } = entry.finding;
+  return {
+    ...entry,
+    outcome: told.outcome,
+    lastMs: Math.max(startMs, told.lastMs),
+    finding: { ...finding, ...membershipOf(told.finding) },
+    ...(told.toldTitle !== undefined && { toldTitle: told.toldTitle }),
+  };
+}
+
+function overlap(a: LoggedIncident, b: LoggedIncident): boolean {
+  return a.id === b.id || (a.startMs <= b.lastMs + noticeMs && b.startMs <= a.lastMs + noticeMs);
+}
+
+/** Returns the lower of the two middle values, since a node can notice an event late but never early. */
+function medianOf(values: readonly number[]): number {
+  return [...values].sort((a, b) => a - b)[(values.length - 1) >> 1] ?? 0;
+}
