@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { findAbsentFromPast } from '../../support/past.js';
 import { runCommand } from './command-line.js';
 import { Fleet, type FleetSpec } from './fleet.js';
+import { differingPasts } from './pasts.js';
 import type { Duration } from './time.js';
 
 export class Story {
@@ -69,6 +70,7 @@ export function story(title: string, spec: FleetSpec, tell: (story: Story) => Pr
   it(title, async () => {
     const told = new Story(await Fleet.start({ warmUp: '1m', ...spec }));
     await tell(told);
+    expect(await differingPasts(told.fleet)).toEqual([]);
     await told.expectPastAfterRestart();
   });
 }

@@ -39,6 +39,7 @@ export const properties = {
   believed: 'runs in which the webhook and the pager followed the status in time',
   final: 'runs in which no ended incident changed its title, members or times',
   agreed: 'runs that ended with the same count, ids and outcomes on every surface',
+  past: 'runs that ended with the same past on every node',
 } as const;
 
 export type Property = keyof typeof properties;
@@ -131,11 +132,12 @@ export function judge(run: Run): Verdict {
     waited: run.longWaits?.slice(0, 1) ?? [],
     believed: run.falseBeliefs?.slice(0, 1) ?? [],
     final: run.changedIncidents?.slice(0, 1) ?? [],
+    past: run.differingPasts?.slice(0, 1) ?? [],
     agreed: run.disagreements?.slice(0, 1) ?? [],
   };
   // A mishap may delay or repeat a message, and has findings of its own.
   const hasMishap = run.deeds.some(({ role }) => role === 'mishap');
-  const judged = hasMishap ? (['waited', 'believed', 'agreed'] as const) : (Object.keys(texts) as Property[]);
+  const judged = hasMishap ? (['waited', 'believed', 'agreed', 'past'] as const) : (Object.keys(texts) as Property[]);
   const trials = { told: lasting.length, cause: namedCauses.length, leads: leads.length, severity: covered.length };
   const trialsOf = (property: Property): number => (property in trials ? trials[property as keyof typeof trials] : 1);
   const countNamed = (maxLeads: number): number =>

@@ -2,6 +2,7 @@
 import { type Circumstance, disturbNodes } from '../rig/circumstances.js';
 import { EndedIncidents } from '../rig/ended-incidents.js';
 import { Fleet, type FleetSpec, type Message } from '../rig/fleet.js';
+import { differingPasts } from '../rig/pasts.js';
 import { type Defect, type Harm, idOf, outcomeOf, Visitors } from '../rig/visitors.js';
 import { type Act, type ActName, acts, serviceOf } from './acts.js';
 import { Beliefs } from './beliefs.js';
@@ -58,6 +59,8 @@ export interface Run {
   readonly longWaits?: readonly string[];
   /** The incidents that have changed after their end. */
   readonly changedIncidents?: readonly string[];
+  /** Where a node told another past than its peers at the end. */
+  readonly differingPasts?: readonly string[];
   /** Where the routes, the metrics and the messages contradicted each other or the true figures at the end. */
   readonly disagreements?: readonly string[];
   readonly startMs: number;
@@ -120,7 +123,8 @@ export async function play(scenario: Scenario, { adapt, onWarmedUp }: PlayOption
   const longWaits = [...beliefs.waits.errors];
   const falseBeliefs = [...beliefs.errors];
   const figures = browsing === undefined ? [] : await falseFigures(fleet, browsing.visits);
-  return { ...run, falseBeliefs, longWaits, disagreements: [...figures, ...(await lastingDisagreements(fleet))] };
+  const disagreements = [...figures, ...(await lastingDisagreements(fleet))];
+  return { ...run, falseBeliefs, longWaits, disagreements, differingPasts: await differingPasts(fleet) };
 }
 
 /** A step is left out if its machine is off, or if another step is using its target. One sender always stays on. */

@@ -36,8 +36,6 @@ async function disagreementsOf(fleet: Fleet): Promise<string[]> {
       if (finding.role !== 'cause' || finding.incident === undefined) continue;
       const params = { id: finding.incident };
       const answer = await fleet.api('getIncident', { from, params, isHealthCheck: true }).catch(() => undefined);
-      // A node cannot know an incident that began and ended while the node did not run.
-      if (answer === undefined && word === 'ended' && node.hasRestarted) continue;
       // A victim of a silenced cause has messages of its own, which say nothing about the end of that cause.
       const isOwnEntry = answer?.incident.finding.key === finding.key;
       const outcome = ((isOwnEntry ? undefined : answer?.whole?.cause) ?? answer?.incident)?.outcome;
