@@ -132,6 +132,8 @@ export function firstCommandOf(
       if (causesOfKubelet.has(finding.cause)) return on('', `kubectl describe node ${host}`, host);
       return on('', 'kubectl get pods -n kube-system -o wide');
     case 'machine':
+      if (factsOf(finding).member === 'pod')
+        return on('', `kubectl get pods -A -o wide --field-selector metadata.name=${host}`, host);
       return on('', `ping -c 3 ${host}`, host);
     case 'path': {
       if (finding.cause === 'route-broken') {

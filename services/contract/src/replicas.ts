@@ -1,6 +1,6 @@
 /**
  * Tells replicas from machines in the answers of the API, and counts both. A replica is one of several equal pods or
- * processes. The labels are those of PROTOCOL 4.29.
+ * processes. PROTOCOL 4.29 defines the labels.
  */
 import { formatCount } from './quantities.js';
 

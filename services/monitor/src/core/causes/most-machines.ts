@@ -14,6 +14,8 @@ export interface MostMachinesOptions {
   readonly kindOf: KindOf;
   /** The number of machines that can have a fault. */
   readonly machines: number;
+  /** What the text calls the machines, such as `pod`. */
+  readonly memberNoun?: string;
   /** Returns true if the previous findings had this key. Such an incident lasts while two machines have the fault. */
   readonly wasListed: (key: string) => boolean;
 }
@@ -42,7 +44,7 @@ export function withFaultsOfMostMachines(
     const members = startedTogether(alike);
     const [first] = members;
     if (first === undefined || members.length < 2) continue;
-    const common = commonFindingOf(first, members, machines);
+    const common = commonFindingOf(first, members, options);
     const isMost = members.length >= minMachines && members.length > machines / 2;
     if (isMost || wasListed(common.key)) for (const { key } of members) commonByKey.set(key, common);
   }
@@ -77,7 +79,12 @@ function startedTogether(findings: readonly Finding[]): Finding[] {
   return sorted.filter((finding) => Math.abs(startMsOf(finding) - medianMs) <= togetherMs.machines);
 }
 
-function commonFindingOf(first: Finding, members: readonly Finding[], machines: number): Finding {
+function commonFindingOf(
+  first: Finding,
+  members: readonly Finding[],
+  { machines, memberNoun = 'machine' }: MostMachinesOptions,
+): Finding {
+  const most = `most ${memberNoun}s`;
   const { cause, id, since, pluralPhrase, evidence } = first;
   const finding = completeFinding(
     {
@@ -85,9 +92,9 @@ function commonFindingOf(first: Finding, members: readonly Finding[], machines: 
       cause,
       id,
       severity: members.some(({ severity }) => severity === 'critical') ? 'critical' : 'warning',
-      text: `${name} ${pluralPhrase} (${members.length} of ${machines}): for example, ${describeFinding(first)}`,
+      text: `${most} ${pluralPhrase} (${members.length} of ${machines}): for example, ${describeFinding(first)}`,
       statement: {
-        subject: name,
+        subject: most,
         present: pluralPhrase,
         past: 'had the same fault',
         figures: `${members.length} of ${machines}`,

@@ -162,7 +162,11 @@ function findingsOfNode(node: NodeStatus, ownSide: string | null, view: FinderVi
       ...quietIf({ 'ephemeral-machine': mayVanish(id, view) }),
     });
   else if (state === 'failed') {
-    const evidence = { ...lastRecord, ...(mayVanish(id, view) && { ended: 'ephemeral' }) };
+    const evidence = {
+      ...lastRecord,
+      ...(mayVanish(id, view) && { ended: 'ephemeral' }),
+      ...(isReplica(node) && { member: 'pod' }),
+    };
     add('missing', { ...missing, ...wordingOfMissing(node, ownSide, view), evidence });
   }
   // A node that is merely late sends no notification, because it will soon be either missing or back.

@@ -1,0 +1,109 @@
+/** Pods and programs that are replicas: they come and go, hang, and die with their machine. */
+import { expect, it } from 'vitest';
+import { runCommand } from './rig/command-line.js';
+import { Fleet } from './rig/fleet.js';
+import { hosts } from './rig/layouts.js';
+import type { MachineSpec } from './rig/machine.js';
+
+const matching = (...patterns: RegExp[]): unknown[] => patterns.map((pattern) => expect.stringMatching(pattern));
+
+function pod(name: string, machine: string, zone?: string): MachineSpec {
+  const labels = `machine=${machine}${zone === undefined ? '' : `,zone=${zone}`}`;
+  return { name, isPod: true, isSender: true, settings: { STARLING_EPHEMERAL: 'true', STARLING_LABELS: labels } };
+}
+
+function program(name: string, isEphemeral = true): MachineSpec {
+  return {
+    name,
+    settings: { STARLING_EPHEMERAL: String(isEphemeral) },
+    prepare: ({ node }) => (node.isProgram = true),
+  };
+}
+
+const start = (machines: readonly MachineSpec[]): Promise<Fleet> =>
+  Fleet.start({ machines, settings: { STARLING_SHUTDOWN_GRACE: '1s' }, warmUp: '1m' });
+
+async function outputOf(fleet: Fleet, ...args: string[]): Promise<string> {
+  return (await runCommand(fleet.answering(), args)).output;
+}
+
+/** Returns the names of the members in the API, and expects the same names for Prometheus. */
+async function listedNames(fleet: Fleet): Promise<string[]> {
+  const names = (await fleet.api('listNodes')).nodes.map(({ name }) => name).sort();
+  const scrape = [...(fleet.answering().node.metricsPort?.streamedExposition?.pieces('') ?? [])].join('');
+  const scraped = new Set(Array.from(scrape.matchAll(/[{,]node="(.*?)"/g), ([, name]) => name));
+  expect([...scraped].sort()).toEqual(names);
+  return names;
+}
+
+it('pods have no value of their machine, are not counted as machines, and leave without a trace', async () => {
+  const names = ['pod-0', 'pod-1', 'pod-2', 'pod-3'];
+  const fleet = await start(names.map((name) => pod(name, 'node-1')));
+  const { node } = await fleet.api('getNode', { params: { id: 'pod-1' } });
+  expect(Object.keys(node.values)).toContain('process.memory.usage');
+  expect(Object.keys(node.values).filter((id) => /^(?:system|hw|starling\.(?:pressure|system))\./.test(id))).toEqual(
+    [],
+  );
+  expect(await outputOf(fleet, 'status')).toMatch(/^All 4 pods on 1 machine report\.\n[^]*Answered by the pod /);
+  expect(await outputOf(fleet, 'doctor')).toMatch(/^Watched: 4 pods on 1 machine\.?\nMessages: 4 pods send /);
+
+  for (const name of names.slice(1, 3)) {
+    const { node: service } = fleet.machine(name);
+    service.stop();
+    await fleet.run('10s');
+    if (name === 'pod-2') service.wipe();
+    service.start();
+    await fleet.run('10s');
+  }
+  fleet.machine('pod-3').node.stop();
+  await fleet.run('1m');
+  expect(await listedNames(fleet)).toEqual(names.slice(0, 3));
+  await fleet.run('2m');
+  expect([...fleet.sentences(), ...fleet.takeTexts()]).toEqual([]);
+
+  fleet.machine('pod-2').node.pause('10m');
+  await fleet.run('1m');
+  expect(fleet.takeTexts()).toEqual(matching(/^Critical: pod-2 is missing.*\nTry first: kubectl get pods .*=pod-2\n/));
+});
+
+it('an ephemeral host, and a pod with the name of its machine, stay machines with their values', async () => {
+  const fleet = await start([{ name: 'laptop', settings: { STARLING_EPHEMERAL: 'true' } }, pod('node-1', 'node-1')]);
+  expect(await outputOf(fleet, 'status')).toMatch(/^All 2 machines report\./);
+  for (const id of ['laptop', 'node-1'])
+    expect((await fleet.api('getNode', { params: { id } })).node.values).toHaveProperty(['system.memory.utilization']);
+});
+
+it.each([
+  ['without a node of its own', [], /^Critical: machine node-2 is cut off or down.*pod-3, pod-4 and pod-5/],
+  ['with a node of its own', [pod('node-2', 'node-2')], /^Critical: node-2 is missing/],
+])('a lost machine %s is one message, and so is its return', async (_title, own, message) => {
+  const lost = [
+    ...own,
+    ...['pod-3', 'pod-4', 'pod-5'].map((name) => pod(name, 'node-2', own.length ? undefined : 'b')),
+  ];
+  const fleet = await start([...['pod-0', 'pod-1', 'pod-2'].map((name) => pod(name, 'node-1', 'a')), ...lost]);
+  for (const { name } of lost) fleet.machine(name).cutPower();
+  await fleet.run('90s');
+  expect(fleet.takeTexts()).toEqual(matching(message));
+  for (const { name } of lost) {
+    fleet.machine(name).boot();
+    await fleet.run('8s');
+  }
+  await fleet.run('2m');
+  expect(fleet.takeTexts()).toEqual(matching(/^Resolved: (?:machine )?node-2 is back/));
+});
+
+it('the replicas of a program stop and die without a message, unlike a program with a lasting folder', async () => {
+  const replicas = ['orders-a', 'orders-b', 'orders-c'].map((name) => program(name));
+  const fleet = await start([...hosts(2), program('kitchen', false), ...replicas]);
+  expect(await outputOf(fleet, 'status')).toMatch(/^All 3 machines and 3 replicas report\./);
+  fleet.machine('orders-a').node.stop();
+  fleet.machine('orders-b').cutPower();
+  await fleet.run('1m');
+  expect(await listedNames(fleet)).toEqual(['host-1', 'host-2', 'kitchen', 'orders-c']);
+  expect([...fleet.sentences(), ...fleet.takeTexts()]).toEqual([]);
+
+  fleet.machine('kitchen').node.stop();
+  await fleet.run('2m');
+  expect(fleet.takeTexts()).toEqual(matching(/^Warning: kitchen shut down/));
+});
