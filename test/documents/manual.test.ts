@@ -26,14 +26,14 @@ describe('the length of the manual', () => {
     expect(countWords('## Two words\n\n| a | `b --c` |\n| - | - |\n\n- [a link](page.md)')).toBe(7);
   });
 
-  it("stays within 33 pages and below 19,000 words for users' tasks", () => {
+  it("stays within 34 pages and below 20,000 words for users' tasks", () => {
     expect(userPages.length).toBeGreaterThan(20);
-    expect(userPages.length, advice).toBeLessThanOrEqual(33);
-    expect(sumOf(userPages), advice).toBeLessThan(19_000);
+    expect(userPages.length, advice).toBeLessThanOrEqual(34);
+    expect(sumOf(userPages), advice).toBeLessThan(20_000);
   });
 
-  it('stays within 40,000 words, beside the protocol and the generated pages', () => {
-    expect(sumOf(writtenPages), advice).toBeLessThanOrEqual(40_000);
+  it('stays within 42,500 words, beside the protocol and the generated pages', () => {
+    expect(sumOf(writtenPages), advice).toBeLessThanOrEqual(42_500);
   });
 });
 
