@@ -18,7 +18,7 @@ const preferred = [
   'system.cpu.utilization',
   'process.cpu.utilization',
   'container.cpu.utilization',
-  'process.cpu.time',
+  'process.memory.usage',
 ];
 /** Lower values are noise: one percent of a core, of a disk or of the time. */
 const minTelling = 0.01;

@@ -2,8 +2,10 @@
 /** The share of the other machines that a record has reached, over the time since its signature. */
 import { computed } from 'vue';
 import { delayText, totalSeconds, type Trace } from '../../domain/spread.js';
+import { useNetwork } from '../../stores/network.js';
 
 const props = defineProps<{ trace: Trace; others: number }>();
+const { memberNoun } = useNetwork();
 const endSeconds = computed(() => Math.max(0.001, totalSeconds(props.trace)));
 const line = computed(() => {
   const steps = props.trace.arrivals.map(
@@ -15,8 +17,8 @@ const line = computed(() => {
 const text = computed(() => {
   const half = props.trace.arrivals[Math.ceil(props.others / 2) - 1];
   return half === undefined
-    ? 'Fewer than half of the machines have reported.'
-    : `Half of the machines have it after ${delayText(half.delaySeconds)}.`;
+    ? `Fewer than half of the ${memberNoun.value}s have reported.`
+    : `Half of the ${memberNoun.value}s have it after ${delayText(half.delaySeconds)}.`;
 });
 </script>
 

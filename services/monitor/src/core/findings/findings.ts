@@ -2,7 +2,7 @@
  * The one place in which a node decides what is wrong: it runs the finders of all features over its view.
  * Each new list of findings goes to the tracker, and the tracker's problems go to the incident log.
  */
-import { type Finding, isExpected, sortFindings } from '@starling/contract';
+import { type Finding, isExpected, nounOfMembers, sortFindings } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import { conditionFindings } from '../rules/findings.js';
 import { CauseSearch } from '../causes/cause-search.js';
@@ -310,6 +310,7 @@ export class Findings {
     const grouped = withFaultsOfMostMachines(withSharedReplicaAlerts(grouping.findings, isSilenced), {
       kindOf,
       machines: countMachines(view, grouping.findings),
+      memberNoun: nounOfMembers(view.nodes),
       wasListed: (key) => this.#listed.has(key),
     });
     yield;
