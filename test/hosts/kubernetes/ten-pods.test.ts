@@ -140,6 +140,8 @@ describe.skipIf(skipReason !== '')(`ten pods on one machine${skipReason}`, { tim
     await look('7-hanging', null, (page) => page.getByText('starling-5 is missing').first().waitFor());
     await signal('starling-5', 'CONT');
     const rest = (): string[] => chat.texts.slice(1);
-    await expect.poll(rest, { ...poll, timeout: 180_000 }).toEqual([expect.stringContaining('starling-5 is back')]);
+    await expect
+      .poll(rest, { ...poll, timeout: 180_000 })
+      .toEqual([expect.stringMatching(/^Resolved: starling-5 .*is back/)]);
   });
 });
