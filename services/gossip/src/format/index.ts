@@ -36,6 +36,7 @@ export { type RejectionReason, rejectionReasons } from './rejection-reason.js';
 export type { Result } from './result.js';
 export * from './revocations.js';
 export * from './precision.js';
+export * from './series.js';
 export * from './sample.js';
 export * from './seed-list.js';
 export * from './signature.js';

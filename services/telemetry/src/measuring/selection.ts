@@ -1,5 +1,5 @@
 /** Selects the series that a node publishes. Rules see all of them, but a descriptor has room for few. */
-import { type Descriptor, descriptorError, limits, metricError, metricId } from '@starling/gossip';
+import { countFitting, type Descriptor, limits, metricError, metricId } from '@starling/gossip';
 import { describeUngossiped, type Omission } from './ungossiped.js';
 import { gauge, type Obstacle, type Rank, type RankedReading, rounding } from './reading.js';
 import { droppedUserSeries } from './user-metrics.js';
@@ -110,17 +110,9 @@ function fit(
     counts[group] += 1;
     counts.user += Number(isOfUser);
   }
-  const errorOf = (count: number) => descriptorError(describe(candidates.slice(0, count)));
-  const error = errorOf(candidates.length);
-  if (error === null) return { descriptor: describe(candidates), omitted };
-  let [fitting, tooMany] = [0, candidates.length];
-  while (tooMany - fitting > 1) {
-    const count = Math.floor((fitting + tooMany) / 2);
-    if (errorOf(count) === null) fitting = count;
-    else tooMany = count;
-  }
-  for (const reading of candidates.slice(fitting)) omit(reading, 'room', error);
-  return { descriptor: describe(candidates.slice(0, fitting)), omitted };
+  const { count, error } = countFitting(candidates, describe);
+  if (error !== null) for (const reading of candidates.slice(count)) omit(reading, 'room', error);
+  return { descriptor: describe(candidates.slice(0, count)), omitted };
 }
 
 function partition<T>(items: readonly T[], isFirst: (item: T) => boolean): [T[], T[]] {
