@@ -37,6 +37,23 @@ export interface Message {
   readonly value: Uint8Array;
 }
 
+export interface MetricOptions {
+  /** A gauge is a level, such as the length of a queue. A counter is a total that only grows until the program restarts. */
+  readonly type: 'gauge' | 'counter';
+  /** A unit of UCUM, such as `s`, `By` or `{order}`. By default, the unit that ends the name, such as `_seconds`. */
+  readonly unit?: string | undefined;
+  /** The labels that tell the series of one name apart. */
+  readonly attributes?: Readonly<Record<string, string>> | undefined;
+}
+
+/** Returns the present value, or undefined if there is none. */
+export type MetricReader = () => number | undefined | PromiseLike<number | undefined>;
+
+/** A `Registry` of prom-client. */
+export interface MetricRegistry {
+  getMetricsAsArray(): readonly { readonly name: string }[];
+}
+
 export interface Network {
   /** The id of this member. */
   readonly id: string;
@@ -67,6 +84,17 @@ export interface Network {
    * they have arrived. The promise rejects if the labels exceed a limit, or if the network has stopped.
    */
   readonly setLabels: (labels: Readonly<Record<string, string>>) => Promise<void>;
+  /**
+   * Publishes a number, which nodes show, store, serve to Prometheus and check with rules. The reader is called for each
+   * sample, at most about once a second. The name of a counter gets `_total`. A bad argument, a reader that throws or hangs,
+   * and a series beyond the limit go to `onError`. Returns the function that removes the metric.
+   */
+  readonly metric: (name: string, options: MetricOptions, read: MetricReader) => () => void;
+  /**
+   * Publishes the present and future metrics of a prom-client registry like `metric` does, except for the buckets of
+   * histograms. Returns the function that removes these metrics.
+   */
+  readonly metricsFrom: (registry: MetricRegistry) => () => void;
   /** Returns the members that this member knows, including itself. */
   readonly members: () => Member[];
   /** Sends the last values and a farewell, closes the port, and releases the folder. */

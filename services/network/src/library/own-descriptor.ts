@@ -1,4 +1,5 @@
 /** How this program appears to the others. A changed descriptor travels with a sample, and at a limited rate. */
+import { isDeepStrictEqual } from 'node:util';
 import { type Descriptor, descriptorError, type Input, modeLabel, replicaLabel } from '@starling/gossip';
 import type { Clock } from '../clock.js';
 import { reservedLabels } from '../settings.js';
@@ -13,7 +14,9 @@ export interface OwnDescriptorOptions extends Pick<Descriptor, 'name' | 'version
 
 export class OwnDescriptor {
   readonly #options: OwnDescriptorOptions;
+  /** The descriptor without its metrics. */
   #current: Descriptor;
+  #metrics: Descriptor['metrics'] = [];
   #isChanged = false;
   #sentAtMs = Number.NEGATIVE_INFINITY;
 
@@ -36,16 +39,22 @@ export class OwnDescriptor {
     if (JSON.stringify(descriptor) === JSON.stringify(this.#current)) return;
     this.#current = descriptor;
     this.#isChanged = true;
+    this.requestSample();
+  }
+
+  /** Asks for a sample as soon as the rate of descriptors allows. */
+  requestSample(): void {
     const { clock, requestSample } = this.#options;
     requestSample(Math.max(clock.now().monotonicMs, this.#sentAtMs + minSendIntervalMs));
   }
 
   /** Returns the inputs that must precede the next sample. */
-  takeChange(): Input[] {
-    if (!this.#isChanged) return [];
+  takeChange(metrics: Descriptor['metrics'] = []): Input[] {
+    if (!this.#isChanged && isDeepStrictEqual(metrics, this.#metrics)) return [];
+    this.#metrics = metrics;
     this.#isChanged = false;
     this.#sentAtMs = this.#options.clock.now().monotonicMs;
-    return [{ type: 'descriptor-changed', descriptor: this.#current }];
+    return [{ type: 'descriptor-changed', descriptor: { ...this.#current, metrics } }];
   }
 
   #withReserved(labels: Descriptor['labels']): Descriptor['labels'] {

@@ -1,6 +1,6 @@
-/** Runs the topics and the list of members for a program. The caller passes the key, the files, the clock and the sockets. */
+/** Runs the metrics, the topics and the list of members for a program. The caller passes the key, the files, the clock and the sockets. */
 import { setImmediate } from 'node:timers/promises';
-import { topicsKind } from '@starling/gossip';
+import { type Input, topicsKind } from '@starling/gossip';
 import { TaskGroup } from '@starling/runtime';
 import { LocalMember, type MemberResources } from '../local-member.js';
 import type { Network } from './api.js';
@@ -8,6 +8,7 @@ import { Joining } from './joining.js';
 import { watchNetworkFaults } from './network-faults.js';
 import { followOperatorLists, operatorListKinds } from './operator-lists.js';
 import { OwnDescriptor } from './own-descriptor.js';
+import { OwnMetrics } from './own-metrics.js';
 import { OwnTopics } from './own-topics.js';
 import { Subscriptions } from './subscriptions.js';
 
@@ -39,11 +40,24 @@ export async function startProgram(resources: MemberResources, options: ProgramO
     clock,
     requestSample: (atMs) => member.driver.sampleBy(atMs),
   });
+  const ownMetrics = new OwnMetrics({ clock, scheduler, onError, onChanged: () => descriptor.requestSample() });
+  const takeSample = (): Input[] => {
+    const { metrics, values } = ownMetrics.measure(descriptor.current);
+    return [...descriptor.takeChange(metrics), { type: 'sampled', values }];
+  };
+  const readAndSample = async (): Promise<void> => {
+    await ownMetrics.read();
+    if (stopping === null) for (const input of takeSample()) member.driver.feed(input);
+  };
   const member: LocalMember = new LocalMember(resources, {
     descriptor: descriptor.current,
     understoodKinds: [topicsKind, ...operatorListKinds],
-    // A sample without values is the heartbeat of this member.
-    sample: () => [...descriptor.takeChange(), { type: 'sampled', values: [] }],
+    // The sample is the heartbeat of this member. The program's readers run outside the engine's step.
+    sample: () => {
+      if (!ownMetrics.hasSources) return takeSample();
+      scheduler.after(0, readAndSample);
+      return [];
+    },
     onEvent: (event, now) => {
       reportFaults(event, now);
       joining.review();
@@ -102,6 +116,14 @@ export async function startProgram(resources: MemberResources, options: ProgramO
       requireRunning();
       descriptor.setLabels(labels);
       await setImmediate();
+    },
+    metric: (name, metricOptions, read) => {
+      requireRunning();
+      return ownMetrics.add(name, metricOptions, read);
+    },
+    metricsFrom: (registry) => {
+      requireRunning();
+      return ownMetrics.addRegistry(registry);
     },
     members: () => members.states().flatMap(({ id }) => members.get(id) ?? []),
     retire: () => member.driver.retireWithFarewell(),

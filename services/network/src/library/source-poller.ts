@@ -1,0 +1,51 @@
+/** Calls one reader of the program, and keeps its newest series. A slow reader is not called while it still runs. */
+import { inspect } from 'node:util';
+import type { MetricSource, Series } from './metric-sources.js';
+
+/** A reader counts as hanging after this time, which is also the default timeout of Prometheus. */
+const deadlineMs = 10_000;
+
+export class SourcePoller {
+  readonly source: MetricSource;
+  /** After a failure, the series stay without values, so that a rule does not take them for gone. */
+  series: readonly Series[];
+  /** Why the last attempt has failed, or null. */
+  error: Error | null = null;
+  #attempt: { readonly startedAtMs: number } | null = null;
+
+  constructor(source: MetricSource) {
+    this.source = source;
+    this.series = source.declared.map((definition) => ({ definition, value: undefined }));
+  }
+
+  /** Resolves when a new attempt has ended, or at once if an earlier attempt has not ended. Never rejects. */
+  async poll(nowMs: number): Promise<void> {
+    if (this.#attempt !== null) {
+      if (nowMs - this.#attempt.startedAtMs < deadlineMs) return;
+      this.#attempt = null;
+      return this.#fail(`its reader has not answered within ${deadlineMs / 1_000} s`);
+    }
+    const attempt = { startedAtMs: nowMs };
+    this.#attempt = attempt;
+    try {
+      const series = await this.source.read();
+      if (this.#attempt !== attempt) return;
+      this.series = series;
+      this.error = null;
+    } catch (cause) {
+      if (this.#attempt !== attempt) return;
+      this.#fail(`its reader has failed: ${describeThrown(cause)}`, { cause });
+    }
+    this.#attempt = null;
+  }
+
+  #fail(reason: string, options?: ErrorOptions): void {
+    this.error = new Error(`The metric "${this.source.name}" has no value, because ${reason}.`, options);
+    this.series = this.series.map(({ definition }) => ({ definition, value: undefined }));
+  }
+}
+
+/** Returns the message of an error without its final full stop. A program can throw any value. */
+export function describeThrown(thrown: unknown): string {
+  return (thrown instanceof Error ? thrown.message : inspect(thrown)).replace(/\.$/, '');
+}
