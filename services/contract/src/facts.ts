@@ -93,8 +93,8 @@ export interface Facts {
   /** The incarnation and the sequence number of the last record of an absent node. */
   readonly incarnation?: number;
   readonly sequence?: number;
-  /** Set if an absent node is a replica in a pod, whose name is no host name. */
-  readonly member?: 'pod';
+  /** `pod` if an absent node is a pod, whose name is no host name, and `replica` if a rule fires for a program's replica. */
+  readonly member?: 'pod' | 'replica';
 }
 
 export function factsOf({ evidence = {} }: { readonly evidence?: Finding['evidence'] }): Facts {

@@ -130,7 +130,7 @@ export const nodeFeatures = listFeatures(features, async (start, node: NodeServi
     blockStorage,
     beginLongLoop,
   });
-  const { rule } = await start.conditions({ policy, storedSeries, explanations });
+  const { rule } = await start.conditions({ policy, storedSeries, explanations, nodesWithout });
   evaluator.consult({ rule });
 
   await start.appMetrics({ probes });

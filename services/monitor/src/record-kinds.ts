@@ -1,6 +1,7 @@
 /** The list of the kinds of records that the monitor publishes, one line each. */
 export { clusterHealthKind } from './kubernetes/cluster-health/record.js';
 export { rulesKind } from './core/rules/rules-record.js';
+export { programConditionsKind } from './core/rules/programs/record.js';
 export { withdrawalsKind } from './core/rules/withdrawals.js';
 export { consumersKind } from './host/consumers/record.js';
 export { containersKind } from './kubernetes/pods/record.js';

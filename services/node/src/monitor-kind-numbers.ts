@@ -35,6 +35,7 @@ export const monitorKindNumbers: Readonly<Record<string, number>> = {
   policy: 48,
   'policy-status': 49,
   'port-units': 92,
+  'program-conditions': 107,
   'reached-ports': 57,
   receipts: 141,
   receivers: 24,

@@ -76,6 +76,8 @@ export class NodeService extends Service {
   startError: string | null = null;
   /** If true, the next start runs a program that embeds the network, in place of a node. */
   isProgram = false;
+  /** What the program does after each start. */
+  main: (network: RunningProgram) => unknown = () => undefined;
   /** Undefined unless a program runs. */
   program: RunningProgram | undefined;
   transport: FleetTransport | undefined;
@@ -213,6 +215,7 @@ export class NodeService extends Service {
       { ...base, certificates, securedParts: (revoked) => platform.securedParts(base, certificates, revoked) },
       { version, operatorKeys: [this.machine.fleet.operator.id], isReplica, onError: onFatalError },
     );
+    this.main(this.program);
     return this.program;
   }
 

@@ -53,6 +53,8 @@ import { nameFile } from '../../../services/monitor/src/core/policy/former-self.
 import { sendersFile } from '../../../services/monitor/src/alerting/notifications/sender-memory.js';
 import { movedChatsFile } from '../../../services/monitor/src/alerting/notifications/moved-chats.js';
 import { sightFile } from '../../../services/monitor/src/alerting/gaps/node.js';
+import { programsFile } from '../../../services/monitor/src/core/rules/programs/program-rules.js';
+import { programConditionsKind } from '../../../services/monitor/src/core/rules/programs/record.js';
 import { welcomedFile } from '../../../services/monitor/src/alerting/notifications/welcome.js';
 import { containerRunsFile } from '../../../services/monitor/src/host/docker/stored.js';
 import { openHistory } from '../../../services/telemetry/src/history/history.js';
@@ -364,6 +366,7 @@ export const samples: Readonly<Record<string, Sample>> = {
       { what: 'ports', reason: '/proc/net/tcp: EACCES', reasonName: 'unreadable', sinceMs: timeMs, isLost: true },
     ],
   }),
+  'program-conditions.json': stateSample(programsFile, programConditionsKind.examples[1] ?? []),
   'welcomed.json': textSample(JSON.stringify, (text) => parseState(welcomedFile, text), ['5f1c0a9e']),
   'name.json': textSample(JSON.stringify, (text) => parseState(nameFile, text), storedName),
   'senders.json': textSample(JSON.stringify, (text) => parseState(sendersFile, text), {

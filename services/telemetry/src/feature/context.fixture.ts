@@ -47,6 +47,7 @@ export function contextOf<Settings = NoSettings>(
       asOf: () => ({ node: id, name, time: new Date(clock.now().wallMs).toISOString() }),
       statuses: () => [],
       nodeCount: () => 1,
+      node: () => null,
       metrics: () => ({}),
       record: () => undefined,
       onRecord: () => undefined,

@@ -2,7 +2,7 @@
  * The plug-in interface: the context that every feature gets, and the hooks that a feature returns. See
  * docs/develop/extending.md.
  */
-import type { AsOf, MetricInfo, NodeStatus, RouteHandlers } from '@starling/contract';
+import type { AsOf, MetricInfo, NodeStatus, NodeSummary, RouteHandlers } from '@starling/contract';
 import type { EngineEvent, MetricDefinition, NodeId, Now, Random } from '@starling/gossip';
 import type { BundleReference } from '@starling/gossip/format';
 import type { Log, Scheduler, SettingDefinition, ValidSettingValues } from '@starling/runtime';
@@ -112,6 +112,8 @@ export interface KnownNetwork {
   statuses(): NodeStatus[];
   /** Returns the number of known nodes. This is cheaper than `statuses().length`. */
   nodeCount(): number;
+  /** Returns a member with its newest published values, or null if the member is unknown. */
+  node(id: NodeId): NodeSummary | null;
   /** Returns the definitions of the metrics that these nodes report, by metric id. */
   metrics(nodes: readonly NodeId[]): Record<string, MetricInfo>;
   /**

@@ -33,10 +33,14 @@ export function withSharedReplicaAlerts(
   });
 }
 
-/** Only workloads and Compose services have replicas. Their label `service` has two parts, such as `shop/web`. */
+/**
+ * A program can be a replica itself. Otherwise only workloads and Compose services have replicas, and their label `service`
+ * has two parts, such as `shop/web`.
+ */
 function isAlertOfReplica(finding: Finding): boolean {
   const { isCondition, isQuiet, since, cause } = finding;
   if (!isCondition || isQuiet === true || since === null || kindOf(cause).rule !== undefined) return false;
+  if (factsOf(finding).member === 'replica') return true;
   const labels = readFilter(splitMetricId(String(factsOf(finding).metric ?? '')).filter);
   return labels.ok && labels.value.some(({ label, value }) => label === 'service' && value.includes('/'));
 }

@@ -11,6 +11,7 @@ import {
 import { isPresent } from '@starling/telemetry/members/find-node';
 import { kindOf, isAbsence } from '../findings/finding-kinds.js';
 import { type FinderView, finderViewOf, type NetworkSnapshot } from '../findings/finder.js';
+import { adoptionsOf } from '../rules/programs/adoptions.js';
 import { withdrawalOf, withdrawalsKind } from '../rules/withdrawals.js';
 import { isOfMostMachines } from '../causes/most-machines.js';
 import { parseSubject } from '../causes/subject.js';
@@ -145,7 +146,11 @@ function defaultVerdict(vanished: Finding, present: Present): Verdict {
   const isOverflowing = findingsOfSameNodes(vanished, present).some(({ cause }) => kindOf(cause).isOverflow);
   if (isCondition && (isOverflowing || subject.nodes.map(present.nodeOf)[0]?.unreadable?.includes('conditions')))
     return { state: 'unknown' };
-  const withdrawal = withdrawalOf(id, present.view.record(withdrawalsKind, node));
+  const { view } = present;
+  const withdrawal = withdrawalOf(
+    id,
+    view.record(withdrawalsKind, node) ?? adoptionsOf(view).get(node)?.entry.withdrawals,
+  );
   return withdrawal ? { state: 'ended', outcome: 'withdrawn', withdrawal } : { state: 'ended', outcome: 'resolved' };
 }
 

@@ -246,7 +246,7 @@ function withExplanation(condition: Condition, explanation: Explanation): Condit
 /** Each full measurement needs the definition of every rule. */
 const definitions = new WeakMap<Rule, string>();
 
-function definitionOf(rule: Rule): string {
+export function definitionOf(rule: Rule): string {
   const definition = definitions.get(rule) ?? JSON.stringify(Object.entries(rule).sort(([a], [b]) => (a < b ? -1 : 1)));
   definitions.set(rule, definition);
   return definition;

@@ -1,48 +1,65 @@
 /** Converts the conditions that each node publishes about its own machine to findings. */
-import { printable, type Statement, withRemark } from '@starling/contract';
+import { type NodeStatus, printable, type Statement, withRemark } from '@starling/contract';
+import type { NodeId } from '@starling/gossip/format';
 import { factsInCondition } from '../../records/earlier-texts.js';
 import { kindOf } from '../findings/finding-kinds.js';
 import type { FinderView, FindingDraft } from '../findings/finder.js';
-import { conditionFactsKind, namedFactsOf } from './facts.js';
+import { type ConditionFacts, conditionFactsKind, namedFactsOf } from './facts.js';
 import { ruleOf } from './overflow.js';
 import type { NamedFacts } from '@starling/telemetry/records/conditions';
 import { quietOf } from '../findings/quiet.js';
 
-export function conditionFindings({ nodes, localTime, record, nameOf }: FinderView): FindingDraft[] {
-  // Ignore nodes that are not alive, because their last published conditions may be outdated.
-  const alive = nodes.filter(({ state, conditions }) => state === 'alive' && conditions !== undefined);
-  return alive.flatMap((node) =>
-    (node.conditions ?? []).map(({ id, severity, text, since, ...figures }) => {
-      const published = record(conditionFactsKind, node.id);
-      const facts = published?.find((one) => one.id === id);
-      const { isTimeout = false, culprit = '' } = published === undefined ? factsInCondition(text) : (facts ?? {});
-      const named = namedFactsOf(published, id);
-      const { portFault, ending, thresholdText, thresholdOf } = named;
-      const evidence = {
-        ...figures,
-        ...(isTimeout && { failure: 'timeout' }),
-        ...(culprit !== '' && { culprit: printable(culprit) }),
-        ...(portFault !== undefined && { portFault: printable(portFault) }),
-        ...(thresholdText !== undefined && { thresholdText: printable(thresholdText) }),
-        ...(thresholdOf === 'increase' && { thresholdOf }),
-        ...(ending !== undefined && { ending: printable(ending) }),
-      };
-      const cause = ruleOf({ id });
-      const sinceMs = localTime(node.id, Date.parse(since));
-      return {
-        subject: node.id,
-        id,
-        cause,
-        severity,
-        text,
-        statement: statementOfRule(cause, nameOf(node.id), named, figures.value),
-        since: Number.isNaN(sinceMs) ? null : new Date(sinceMs).toISOString(),
-        evidence,
-        isCondition: true,
-        ...quietOf(kindOf(cause)),
-      };
-    }),
-  );
+/** The published conditions of one member. */
+export interface ConditionSource {
+  readonly subject: NodeId;
+  /** The node that has evaluated the rules, and whose clock has given the times. */
+  readonly reporter: NodeId;
+  readonly conditions: NonNullable<NodeStatus['conditions']>;
+  readonly facts: readonly ConditionFacts[] | undefined;
+}
+
+export function conditionFindings(view: FinderView): FindingDraft[] {
+  return view.nodes.flatMap(({ id, state, conditions }) => {
+    // Ignore nodes that are not alive, because their last published conditions may be outdated.
+    if (state !== 'alive' || conditions === undefined) return [];
+    const facts = view.record(conditionFactsKind, id);
+    return findingsOfConditions({ subject: id, reporter: id, conditions, facts }, view);
+  });
+}
+
+export function findingsOfConditions(
+  { subject, reporter, conditions, facts: published }: ConditionSource,
+  { localTime, nameOf }: FinderView,
+): FindingDraft[] {
+  return conditions.map(({ id, severity, text, since, ...figures }) => {
+    const facts = published?.find((one) => one.id === id);
+    const { isTimeout = false, culprit = '' } = published === undefined ? factsInCondition(text) : (facts ?? {});
+    const named = namedFactsOf(published, id);
+    const { portFault, ending, thresholdText, thresholdOf } = named;
+    const evidence = {
+      ...figures,
+      ...(isTimeout && { failure: 'timeout' }),
+      ...(culprit !== '' && { culprit: printable(culprit) }),
+      ...(portFault !== undefined && { portFault: printable(portFault) }),
+      ...(thresholdText !== undefined && { thresholdText: printable(thresholdText) }),
+      ...(thresholdOf === 'increase' && { thresholdOf }),
+      ...(ending !== undefined && { ending: printable(ending) }),
+    };
+    const cause = ruleOf({ id });
+    const sinceMs = localTime(reporter, Date.parse(since));
+    return {
+      subject,
+      id,
+      cause,
+      severity,
+      text,
+      statement: statementOfRule(cause, nameOf(subject), named, figures.value),
+      since: Number.isNaN(sinceMs) ? null : new Date(sinceMs).toISOString(),
+      evidence,
+      isCondition: true,
+      ...quietOf(kindOf(cause)),
+    };
+  });
 }
 
 /** Returns undefined for a user's rule, and for a condition whose machine has published no facts. */

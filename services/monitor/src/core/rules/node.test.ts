@@ -25,6 +25,7 @@ async function start(rules: string | null) {
     ),
     policy: () => null,
     storedSeries: () => [],
+    nodesWithout: () => [],
     explanations: () => [],
   });
   const evaluate = (): unknown => {

@@ -7,9 +7,11 @@
  * node saves its conditions across restarts and sends them to all other nodes, which show them as findings (findings.ts):
  *
  *     db-1: /data is 97 % full
+ *
+ * A program that embeds the network evaluates no rule, so one node does that for the program (programs/program-rules.ts).
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { RulesResponse } from '@starling/contract';
+import { isProgram, type RulesResponse } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
 import type { ValidityPeriod } from '@starling/gossip/format';
 import { readPath, setting, type ValidSettingValues } from '@starling/runtime';
@@ -35,9 +37,14 @@ import { conditionFactsKind, factsOf } from './facts.js';
 import { conditionFindings } from './findings.js';
 import { NextStart } from './next-start.js';
 import { type Condition, conditionsKind } from '@starling/telemetry/records/conditions';
+import { adoptionsOf } from './programs/adoptions.js';
+import { rulesOfProgram } from './programs/evaluation.js';
+import { conditionsOf, programFindings } from './programs/findings.js';
+import { KnownProgramSeries, seriesOfPrograms } from './programs/known-series.js';
+import { ProgramRules, programsFile } from './programs/program-rules.js';
 import { recordedReadings } from './recorded-readings.js';
 import { noteRulesOfReplicas } from './replica-notes.js';
-import { reportOtherRules, reportOwnRules, summarizeRules } from './rule-report.js';
+import { reportOtherRules, reportOwnRules, summarizeProgramRules, summarizeRules } from './rule-report.js';
 import { type RuleSummaries, rulesKind } from './rules-record.js';
 import { RulesSource } from './rules-source.js';
 import { conditionsFile, withoutEarlierLoad } from './saved-conditions.js';
@@ -61,7 +68,7 @@ const settings = {
   ),
 } as const;
 
-type OwnNeeds = Needs<'policy' | 'explanations'> & StoredSeries;
+type OwnNeeds = Needs<'policy' | 'explanations' | 'nodesWithout'> & StoredSeries;
 type Context = FeatureContext<ValidSettingValues<typeof settings>> & OwnNeeds;
 
 /** Maximum number of conditions that one evaluation writes to the log. A rule may apply to thousands of series. */
@@ -78,11 +85,19 @@ export const conditionsFeature: Provider<typeof settings, OwnNeeds, Needs<'rule'
     const source = await openRules(context);
     const conditions = new OwnConditions(context, source, await context.state(conditionsFile));
     const gatewayValidity = await watchGatewayCertificate(context);
+    const programs = new ProgramRules(context, await context.state(programsFile));
     return {
-      findings: derived((view) => [...conditionFindings(view), ...unmatchedRuleFindings(view)]),
+      findings: derived((view) => [
+        ...conditionFindings(view),
+        ...programFindings(view),
+        ...unmatchedRuleFindings(view),
+      ]),
       offers: { rule: (name) => source.ruleSet.rules[name] },
-      onReadings: (readings, isComplete, series = []) =>
-        conditions.onReadings(readings, series, isComplete, gatewayValidity()),
+      onReadings: (readings, isComplete, series = []) => {
+        conditions.onReadings(readings, series, isComplete, gatewayValidity());
+        programs.review();
+      },
+      onEvent: (event, now) => programs.onEvent(event, now),
       explainCondition: (_rule, { name }) => {
         if (name === certificateMetric.name)
           return explainExpiry(context.self, context.settings.renewedBy, context.clock.now());
@@ -135,6 +150,7 @@ class OwnConditions {
   readonly #monitor: ConditionMonitor;
   readonly #withdrawals = new RecentWithdrawals();
   readonly #nextStart = new NextStart();
+  readonly #programSeries = new KnownProgramSeries();
   /** The metrics that the last full measurement of this machine contained. */
   #metrics: readonly MetricDefinition[] = [];
   #summaries: RuleSummaries = { rules: [], omitted: 0 };
@@ -200,6 +216,7 @@ class OwnConditions {
     }
     if (changes !== null || isComplete) this.#save();
     if (!isComplete) return;
+    this.#programSeries.update(this.#context.network, now.monotonicMs);
     this.#summarize(now);
     this.#notedRules = noteRulesOfReplicas(this.#context, this.#monitor.rules, this.#notedRules);
   }
@@ -210,12 +227,27 @@ class OwnConditions {
    */
   report(wanted: string | undefined): RulesResponse {
     const { network, self } = this.#context;
-    const { id, name, state, conditions = [] } = findNode(network.statuses(), wanted ?? self.id);
+    const nodes = network.statuses();
+    const member = findNode(nodes, wanted ?? self.id);
+    const { id, name, state, conditions = [] } = member;
     const errors = conditions.filter((one) => one.id === 'rules-invalid').map(({ text }) => text);
     const about = { asOf: network.asOf(), node: id, name, isAlive: state === 'alive', error: errors[0] ?? null };
     if (id === self.id) {
-      const rules = reportOwnRules(this.#monitor.rules, this.#source.doubts, this.#metrics);
+      const rules = reportOwnRules(this.#monitor.rules, this.#source.doubts, this.#metrics, this.#programSeries.series);
       return { ...about, detail: 'series', rules, omitted: 0 };
+    }
+    const adoption = isProgram(member) && adoptionsOf({ nodes, record: network.record.bind(network) }).get(id);
+    if (adoption) {
+      const ofProgram = summarizeProgramRules(
+        rulesOfProgram(this.#context.policy(), member),
+        seriesOfPrograms(network, [id]),
+      );
+      return {
+        ...about,
+        detail: 'counts',
+        rules: reportOtherRules(ofProgram, conditionsOf(adoption.entry)),
+        omitted: 0,
+      };
     }
     const summaries = network.record(rulesKind, id);
     if (summaries === undefined) return { ...about, detail: 'none', rules: [], omitted: 0 };
@@ -258,7 +290,12 @@ class OwnConditions {
   }
 
   #summarize({ monotonicMs }: Now): void {
-    const summaries = summarizeRules(this.#monitor.rules, this.#metrics, this.#context.storedSeries);
+    const summaries = summarizeRules(
+      this.#monitor.rules,
+      this.#metrics,
+      this.#context.storedSeries,
+      this.#programSeries.series,
+    );
     const before = this.#summaries;
     const outline = ({ rules }: RuleSummaries): object => rules.map((one) => ({ ...one, series: one.series > 0 }));
     const isDue = monotonicMs - this.#summarizedAtMs >= countIntervalMs;

@@ -4,7 +4,7 @@ import type { Reading } from '@starling/telemetry/feature/feature';
 import type { SeriesMetric, SeriesReading } from '@starling/telemetry/series/series';
 import type { Rules } from './rules.js';
 
-const sources: readonly string[] = ['recorded series'];
+export const recordedSources: readonly string[] = ['recorded series'];
 /** A reading with a reason keeps its condition, and raises no `no-data`. */
 const reason = 'the value is unknown at present';
 /** The id of a series is cached by its definition, so each series keeps one definition. */
@@ -19,14 +19,14 @@ export function recordedReadings(series: readonly SeriesReading[], rules: Rules)
       metric: definitionOf(metric),
       value,
       replica,
-      sources,
+      sources: recordedSources,
       ...(value === undefined && { reason }),
     }));
 }
 
 /** A recorded series leaves a machine with its service or its site, as after a rollout or a drain. */
 export function isRecorded(sourcesOfSeries: Reading['sources']): boolean {
-  return sourcesOfSeries?.[0] === sources[0];
+  return sourcesOfSeries?.[0] === recordedSources[0];
 }
 
 function definitionOf(metric: SeriesMetric): MetricDefinition {

@@ -7,7 +7,7 @@ import { ruleOf } from './overflow.js';
 import { findRestingSeries, type StoredSeriesOf } from './resting-series.js';
 import { mismatchSeparator, type RuleSummaries } from './rules-record.js';
 import { type AttributeFilter, defaultRules, type Rule, type Rules } from './rules.js';
-import { findUnusedPatterns } from './selection.js';
+import { findUnusedPatterns, selects } from './selection.js';
 import type { WatchedSeries, WatchedRule } from './watched-rule.js';
 
 type Match = RuleInfo['matches'][number];
@@ -81,6 +81,7 @@ export function summarizeRules(
   rules: readonly WatchedRule[],
   metrics: readonly MetricDefinition[],
   storedSeriesOf: StoredSeriesOf = (): [] => [],
+  programSeries: readonly MetricDefinition[] = [],
 ): RuleSummaries {
   const stored = new Map<string, ReturnType<StoredSeriesOf>>();
   const storedOnce: StoredSeriesOf = (metric) => {
@@ -88,6 +89,7 @@ export function summarizeRules(
     stored.set(metric, series);
     return series;
   };
+  const allMetrics = programSeries.length === 0 ? metrics : [...metrics, ...programSeries];
   const summaries = rules.map(({ name, rule, series, isUnmatched }) => {
     const definition = rule === defaults.get(name) ? '' : describeRule(rule);
     const own = series
@@ -95,8 +97,10 @@ export function summarizeRules(
       .map(({ judgement }) => judgement.metric);
     // Resting series also count before the rule has settled, or the other nodes would report the rule after each restart.
     const mayRest = rule.expectsValues === true && (isUnmatched || own.length === 0);
-    const matched = mayRest ? [...own, ...findRestingSeries(rule, metrics, storedOnce)] : own;
-    const mismatch = isUnmatched ? describeUnmatched(rule, matched, metrics) : '';
+    const matched = mayRest
+      ? [...own, ...findRestingSeries(rule, metrics, storedOnce), ...selectedBy(rule, programSeries)]
+      : own;
+    const mismatch = isUnmatched ? describeUnmatched(rule, matched, allMetrics) : '';
     return { name, definition, series: own.length || matched.length, mismatch };
   });
   summaries.sort(
@@ -107,15 +111,32 @@ export function summarizeRules(
   return { rules: summaries, omitted: 0 };
 }
 
+function selectedBy(rule: Rule, series: readonly MetricDefinition[]): MetricDefinition[] {
+  return series.filter((metric) => selects(rule, metric));
+}
+
+/** Summarizes the rules that select a series of a program. */
+export function summarizeProgramRules(rules: Rules, series: readonly MetricDefinition[]): RuleSummaries {
+  const summaries = Object.entries(rules).map(([name, rule]) => ({
+    name,
+    definition: describeRule(rule),
+    series: selectedBy(rule, series).length,
+    mismatch: '',
+  }));
+  return { rules: summaries.filter((summary) => summary.series > 0), omitted: 0 };
+}
+
 /** Describes this node's rules, each with all the series that it matches. */
 export function reportOwnRules(
   rules: readonly WatchedRule[],
   doubts: ReadonlyMap<string, readonly string[]>,
   metrics: readonly MetricDefinition[],
+  programSeries: readonly MetricDefinition[] = [],
 ): RuleInfo[] {
   return rules.map(({ name, rule, series, unusedPatterns }) => {
     const hasOwnSeries = series.some(({ judgement }) => judgement.rule !== rule.fallback);
-    const mismatch = rule.expectsValues === true && !hasOwnSeries ? [describeMismatch(rule, metrics)] : [];
+    const isUnmatched = rule.expectsValues === true && !hasOwnSeries && selectedBy(rule, programSeries).length === 0;
+    const mismatch = isUnmatched ? [describeMismatch(rule, [...metrics, ...programSeries])] : [];
     const named =
       rule.except === undefined || rule === defaults.get(name)
         ? []

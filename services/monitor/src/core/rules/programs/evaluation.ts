@@ -1,0 +1,118 @@
+/** Evaluates the rules of the policy against the samples of one program. */
+import { type NodeStatus, readFilter, splitMetricId } from '@starling/contract';
+import { type MetricDefinition, type Now, reservedName } from '@starling/gossip';
+import type { Reading } from '@starling/telemetry/feature/feature';
+import type { Condition } from '@starling/telemetry/records/conditions';
+import { type Policy, ruleSetFor } from '../../policy/policy.js';
+import { type ConditionChanges, ConditionMonitor, definitionOf, type SavedConditions } from '../condition-monitor.js';
+import { factsOf, namedFactsOf } from '../facts.js';
+import { ruleOf } from '../overflow.js';
+import { recordedSources } from '../recorded-readings.js';
+import type { Rules } from '../rules.js';
+import type { SavedSeries } from '../watched-rule.js';
+import { RecentWithdrawals } from '../withdrawals.js';
+import type { ProgramEntry } from './record.js';
+
+type Program = Pick<NodeStatus, 'name' | 'labels' | 'incarnation'>;
+
+/** Returns the rules that can apply to a program. `on` selects a program by its own name and labels. */
+export function rulesOfProgram(policy: Policy | null, program: Pick<Program, 'name' | 'labels'>): Rules {
+  const rules = policy === null ? [] : Object.entries(ruleSetFor(policy, program).rules);
+  return Object.fromEntries(rules.filter(([, { metric }]) => !reservedName.test(metric)));
+}
+
+export class ProgramEvaluation {
+  /** What this node publishes about the program. */
+  entry: ProgramEntry;
+  readonly #withdrawals = new RecentWithdrawals();
+  #run: { readonly incarnation: number; readonly monitor: ConditionMonitor } | null = null;
+  #rules: Rules = {};
+  #rulesKey = '';
+  #sampledAtMs = Number.NEGATIVE_INFINITY;
+
+  /** @param entry has the conditions that fire so far, by the evaluation of another node or before a restart */
+  constructor(entry: ProgramEntry) {
+    this.entry = entry;
+  }
+
+  /**
+   * Returns how the conditions have changed, or null if `entry` is unchanged.
+   * @param read returns the program's present series of the metrics with these names
+   * @param sampledAt when the program took the sample, by this node's clocks
+   */
+  onSample(
+    program: Program,
+    policy: Policy | null,
+    read: (names: ReadonlySet<string>) => readonly Reading[],
+    sampledAt: Now,
+  ): ConditionChanges | null {
+    // A relay can understate the age of a sample, and a time window needs rising times.
+    if (sampledAt.monotonicMs <= this.#sampledAtMs) return null;
+    this.#sampledAtMs = sampledAt.monotonicMs;
+    const monitor = this.#monitorFor(program, policy);
+    const names = new Set(Object.values(this.#rules).map(({ metric }) => metric));
+    // A series that leaves the program's descriptor is gone on purpose, like the series of a service that has left.
+    const readings = read(names).map((reading) => ({ ...reading, sources: recordedSources }));
+    const changes = monitor.update(readings, true, sampledAt);
+    if (changes === null) return null;
+    this.entry = {
+      ...this.entry,
+      conditions: changes.current,
+      facts: factsOf(changes.current),
+      withdrawals: this.#withdrawals.update(changes.withdrawn, changes.begun) ?? this.entry.withdrawals,
+    };
+    return changes;
+  }
+
+  /** A restarted program gets a restored monitor, which gives the program time to add its metrics again. */
+  #monitorFor(program: Program, policy: Policy | null): ConditionMonitor {
+    const { name, labels, incarnation } = program;
+    const rulesKey = JSON.stringify([policy?.version, name, labels]);
+    if (rulesKey !== this.#rulesKey) {
+      this.#rulesKey = rulesKey;
+      this.#rules = rulesOfProgram(policy, program);
+      this.#run?.monitor.setRules(this.#rules);
+    }
+    if (this.#run?.incarnation !== incarnation) {
+      const monitor = new ConditionMonitor(this.#rules, { saved: savedConditionsOf(this.entry, this.#rules) });
+      this.#run = { incarnation, monitor };
+    }
+    return this.#run.monitor;
+  }
+}
+
+/** Turns published conditions into the state of a monitor, in which each condition fires until its value is good. */
+function savedConditionsOf({ conditions, facts }: ProgramEntry, rules: Rules): SavedConditions {
+  const current = conditions.map((condition): Condition => {
+    const named = namedFactsOf(facts, condition.id);
+    return Object.keys(named).length === 0 ? condition : { ...condition, facts: named };
+  });
+  const seriesOf = (name: string): SavedSeries[] => {
+    const firing = current.filter((condition) => ruleOf(condition) === name);
+    const missing = current.find(({ id }) => id === `no-data:${name}`);
+    const ids = new Set([...firing.map(({ metric }) => metric), ...(missing === undefined ? [] : [missing.metric])]);
+    return [...ids].map((id) => ({
+      metric: definitionOfId(id),
+      condition: firing.find(({ metric }) => metric === id) ?? null,
+      baseline: null,
+      missingSinceMs: missing?.metric === id ? missing.sinceMs : null,
+      sources: recordedSources,
+    }));
+  };
+  return {
+    current,
+    rules: Object.entries(rules).map(([name, rule]) => ({
+      name,
+      definition: definitionOf(rule),
+      series: seriesOf(name),
+    })),
+  };
+}
+
+/** The first reading of the series replaces the unit and the type. */
+function definitionOfId(id: string): MetricDefinition {
+  const { name, filter } = splitMetricId(id);
+  const labels = readFilter(filter);
+  const attributes = Object.fromEntries(labels.ok ? labels.value.map(({ label, value }) => [label, value]) : []);
+  return { name, attributes, unit: '', type: 'gauge', exponent: 0 };
+}

@@ -1,0 +1,160 @@
+/**
+ * Applies the rules of the policy to the numbers of programs, which embed the network and evaluate no rule themselves.
+ *
+ * One node adopts each program that has metrics. That node evaluates the program's signed samples (evaluation.ts), and
+ * publishes the conditions (record.ts), which every node shows as findings of the program:
+ *
+ *     shop-1: 120 jobs wait
+ *
+ * A program stays with its node for as long as that node runs. Afterwards, the node with the closest id takes the program over
+ * with its firing conditions (adoptions.ts), so that people get neither a second alert nor a false recovery.
+ */
+import { isProgram, type NodeStatus, type NodeSummary } from '@starling/contract';
+import { type EngineEvent, kinds, type NodeId, type Now, runsMonitor, toHex } from '@starling/gossip';
+import type { Task } from '@starling/runtime';
+import type { Reading } from '@starling/telemetry/feature/feature';
+import { decodeStored, type State, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
+import { isPresent } from '@starling/telemetry/members/find-node';
+import { encodeWithin } from '@starling/telemetry/records/shrinking';
+import type { FeatureContext } from '../../feature/feature.js';
+import type { Needs } from '../../feature/needs.js';
+import { type Adoption, adoptionsOf, closestNode, outranks } from './adoptions.js';
+import { ProgramEvaluation } from './evaluation.js';
+import { type ProgramEntry, programConditionsKind, programKeyOf } from './record.js';
+
+export const programsFile: StateDeclaration<readonly ProgramEntry[], { readonly record: string }> = {
+  name: 'program-conditions.json',
+  maxBytes: 32_768,
+  content: 'list of the conditions of programs',
+  schema: stored.object({ record: stored.text }),
+  toStored: (entries) => ({
+    record: toHex(encodeWithin(programConditionsKind, entries, programConditionsKind.maxBytes)),
+  }),
+  fromStored: ({ record }) => decodeStored(programConditionsKind, record),
+};
+
+type Context = FeatureContext & Needs<'policy' | 'nodesWithout'>;
+
+/** After its start, a node keeps the conditions of an unlisted program for this long, since the program may yet connect. */
+const reconnectMs = 60_000;
+/** The departures within this time share one review. A replica's record is gone a second after its farewell. */
+const reviewDelayMs = 100;
+
+export class ProgramRules {
+  readonly #context: Context;
+  readonly #state: State<readonly ProgramEntry[]>;
+  readonly #startedAtMs: number;
+  /** By the key of the program. */
+  readonly #adopted = new Map<string, ProgramEvaluation>();
+  #plannedReview: Task | null = null;
+
+  constructor(context: Context, state: State<readonly ProgramEntry[]>) {
+    this.#context = context;
+    this.#state = state;
+    this.#startedAtMs = context.clock.now().monotonicMs;
+    const saved = state.loaded ?? [];
+    for (const entry of saved) this.#adopted.set(entry.program, new ProgramEvaluation(entry));
+    // Publish the conditions from before the restart at once. Otherwise other nodes would report them as resolved.
+    if (saved.length > 0) context.publish(programConditionsKind, saved);
+  }
+
+  onEvent(event: EngineEvent, now: Now): void {
+    if (event.type === 'member-changed' && (event.state === 'failed' || event.state === 'left'))
+      this.#plannedReview ??= this.#context.scheduler.after(reviewDelayMs, () => this.review());
+    if (event.type !== 'bundle-merged' || this.#adopted.size === 0 || event.path === 'restored') return;
+    if (!event.kinds.includes(kinds.sample)) return;
+    const { origin, ageMs } = event;
+    this.#evaluate(origin, { monotonicMs: now.monotonicMs - ageMs, wallMs: now.wallMs - ageMs });
+  }
+
+  /** Adopts the programs that have no running node, and gives up the programs that are gone or have another node. */
+  review(): void {
+    this.#plannedReview?.cancel();
+    this.#plannedReview = null;
+    const { network } = this.#context;
+    const nodes = network.statuses();
+    const programs = nodes.filter(isProgram);
+    if (programs.length + this.#adopted.size === 0 || network.asOf().catchingUpSince !== undefined) return;
+    const adoptions = adoptionsOf({ nodes, record: (kind, node) => network.record(kind, node) });
+    const hasReleased = this.#release(programs, adoptions);
+    const hasAdopted = this.#adopt(nodes, programs, adoptions);
+    if (hasReleased || hasAdopted) this.#publish(true);
+  }
+
+  #release(programs: readonly NodeStatus[], adoptions: ReadonlyMap<NodeId, Adoption>): boolean {
+    const { self, clock } = this.#context;
+    const idsByKey = new Map(programs.map(({ id }) => [programKeyOf(id), id]));
+    const mayReconnect = clock.now().monotonicMs < this.#startedAtMs + reconnectMs;
+    const countBefore = this.#adopted.size;
+    for (const [key, { entry }] of this.#adopted) {
+      const id = idsByKey.get(key);
+      const other = id === undefined ? undefined : adoptions.get(id);
+      const isOver = id === undefined ? !mayReconnect : other !== undefined && outranks(other, { node: self, entry });
+      if (isOver) this.#adopted.delete(key);
+    }
+    return this.#adopted.size < countBefore;
+  }
+
+  #adopt(
+    nodes: readonly NodeStatus[],
+    programs: readonly NodeStatus[],
+    adoptions: ReadonlyMap<NodeId, Adoption>,
+  ): boolean {
+    const { self, network, nodesWithout } = this.#context;
+    const orphans = programs.filter(({ id, state }) => {
+      const adoption = adoptions.get(id);
+      if (state !== 'alive' || this.#adopted.has(programKeyOf(id))) return false;
+      return adoption === undefined ? Object.keys(network.metrics([id])).length > 0 : !isPresent(adoption.node);
+    });
+    if (orphans.length === 0) return false;
+    const outdated = new Set(nodesWithout(programConditionsKind.number));
+    const candidates = nodes.flatMap((node) =>
+      node.state === 'alive' && runsMonitor(node) && !outdated.has(node.id) ? node.id : [],
+    );
+    const own = orphans.filter(({ id }) => closestNode(id, candidates) === self.id);
+    for (const { id } of own) {
+      const program = programKeyOf(id);
+      const last = adoptions.get(id)?.entry ?? { program, term: 0, conditions: [], facts: [], withdrawals: [] };
+      this.#adopted.set(program, new ProgramEvaluation({ ...last, term: last.term + 1 }));
+    }
+    return own.length > 0;
+  }
+
+  #evaluate(id: NodeId, sampledAt: Now): void {
+    const { network, policy, log } = this.#context;
+    const evaluation = this.#adopted.get(programKeyOf(id));
+    const program = evaluation && network.node(id);
+    if (!evaluation || !program) return;
+    const read = (names: ReadonlySet<string>): Reading[] =>
+      readingsOf(program, network).filter(({ metric }) => names.has(metric.name));
+    const changes = evaluation.onSample(program, policy(), read, sampledAt);
+    if (changes === null) return;
+    for (const { id: condition, text } of changes.begun) log.warn({ program: program.name, condition }, text);
+    this.#publish(changes.isOnlyText !== true);
+  }
+
+  /** @param isUrgent false if only the values in the texts of conditions have changed */
+  #publish(isUrgent: boolean): void {
+    const entries = [...this.#adopted.values()].map(({ entry }) => entry);
+    // A record that lacks room loses its last entries.
+    entries.sort((a, b) => Math.sign(b.conditions.length) - Math.sign(a.conditions.length));
+    this.#context.publish(programConditionsKind, entries, { isUrgent });
+    if (!isUrgent) return;
+    this.#state.track(() => entries);
+    void this.#state.save();
+  }
+}
+
+/** Returns the series of a program's newest sample. */
+export function readingsOf(
+  { id, values }: Pick<NodeSummary, 'id' | 'values'>,
+  network: Pick<Context['network'], 'metrics'>,
+): Reading[] {
+  const definitions = network.metrics([id]);
+  return Object.entries(values).flatMap(([metricId, value]) => {
+    const definition = definitions[metricId];
+    if (definition === undefined) return [];
+    const { name, attributes, unit, type } = definition;
+    return { metric: { name, attributes, unit, type, exponent: 0 }, value: value ?? undefined };
+  });
+}

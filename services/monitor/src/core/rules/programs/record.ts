@@ -1,0 +1,78 @@
+/** The record in which a node lists the programs whose numbers it evaluates, with their conditions (PROTOCOL 4.8). */
+import type { NodeId } from '@starling/gossip/format';
+import { type Condition, conditionsKind } from '@starling/telemetry/records/conditions';
+import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
+import type { RecordKind } from '@starling/telemetry/records/record-kind';
+import { firstItems, isEmptyList } from '@starling/telemetry/records/shrinking';
+import { type ConditionFacts, conditionFactsKind } from '../facts.js';
+import { type PublishedWithdrawal, withdrawalsKind } from '../withdrawals.js';
+
+/** One program, as its evaluating node sees it. The three lists are the records that a node has about its own machine. */
+export interface ProgramEntry {
+  /** The beginning of the program's id. */
+  readonly program: string;
+  /** Rises each time that another node takes the program over. */
+  readonly term: number;
+  readonly conditions: readonly Condition[];
+  readonly facts: readonly ConditionFacts[];
+  readonly withdrawals: readonly PublishedWithdrawal[];
+}
+
+const prefixLength = 16;
+const maxPrograms = 512;
+
+export function programKeyOf(id: NodeId): string {
+  return id.slice(0, prefixLength);
+}
+
+/** Writes the whole payload of another kind as one field. */
+function payloadField<Value>(kind: RecordKind<Value>): Field<Value> {
+  return {
+    maxBytes: 2 + kind.maxBytes,
+    write: (writer, value) => void writer.blob(kind.encode(value)),
+    read: (reader) => kind.decode(reader.blob(reader.remaining)) ?? undefined,
+  };
+}
+
+const entryField = field.object<ProgramEntry>({
+  program: field.text(prefixLength),
+  term: field.integer(),
+  conditions: payloadField(conditionsKind),
+  facts: payloadField(conditionFactsKind),
+  withdrawals: payloadField(withdrawalsKind),
+});
+
+export const programConditionsKind: RecordKind<readonly ProgramEntry[]> = {
+  name: 'program-conditions',
+  number: 107,
+  priority: 'essential',
+  summary: 'The programs whose numbers the node checks with the rules of the policy, and their conditions.',
+  shrinks: { ...firstItems<ProgramEntry>('the conditions of some programs'), hidesFaults: true },
+  isEmpty: isEmptyList,
+  showsFault: (entries) => entries.some(({ conditions }) => conditions.length > 0),
+  examples: [
+    [],
+    [
+      { program: '3b6a27bcceb6a42d', term: 1, conditions: [], facts: [], withdrawals: [] },
+      {
+        program: 'd75a980182b10ab7',
+        term: 2,
+        conditions: [
+          {
+            id: 'queue-long',
+            severity: 'warning',
+            sinceMs: 1_800_000_000_000,
+            metric: 'queue_length',
+            value: 120,
+            threshold: 100,
+            text: '120 jobs wait',
+          },
+        ],
+        facts: [],
+        withdrawals: [{ idHash: 1, reason: 'rule-changed' }],
+      },
+    ],
+  ],
+  ...codecOf(field.list(field.sized(entryField), maxPrograms)),
+  maxBytes: 14_000,
+};

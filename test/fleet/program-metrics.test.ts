@@ -1,0 +1,111 @@
+/** The numbers of programs that embed the network, as a chat, Prometheus and the command line show them. */
+import { Counter, Gauge, Registry } from 'prom-client';
+import { expect } from 'vitest';
+import { adoptionsOf } from '../../services/monitor/src/core/rules/programs/adoptions.js';
+import type { Network } from '../../services/network/src/library/api.js';
+import type { Fleet } from './rig/fleet.js';
+import { hosts } from './rig/layouts.js';
+import type { Machine, MachineSpec } from './rig/machine.js';
+import { story } from './rig/story.js';
+
+const queueRule = { metric: 'queue_length', above: 100, text: '{value} jobs wait' };
+const policy = { rules: { 'queue-long': queueRule } };
+
+function program(name: string, main: (network: Network) => unknown, settings = {}): MachineSpec {
+  return { name, settings, prepare: ({ node }) => void Object.assign(node, { isProgram: true, main }) };
+}
+
+const queue = (name: string, read: () => number, settings = {}): MachineSpec =>
+  program(name, (network) => network.metric('queue_length', { type: 'gauge' }, read), settings);
+const replica = (name: string, read: () => number): MachineSpec => queue(name, read, { STARLING_EPHEMERAL: 'true' });
+
+function evaluatorOf(fleet: Fleet, name: string): Machine {
+  const { view } = fleet.answering().node.api!;
+  const adoptions = adoptionsOf({ nodes: view.statuses(), record: (kind, node) => view.record(kind, node) });
+  return fleet.machine(adoptions.get(fleet.machine(name).node.key.id)?.node.name ?? 'nobody');
+}
+
+story(
+  'a rule sends one message that names the program, whichever node evaluates the rule',
+  { machines: hosts(4), policy: { rules: { 'queue-long': { ...queueRule, over: '2m' } } }, warmUp: '10s' },
+  async ({ fleet, untilFindings, expectMessages, starling }) => {
+    let length = 5;
+    fleet.add(queue('shop', () => length));
+    await fleet.run('3m');
+    expect(fleet.takeTexts()).toEqual([]);
+    length = 150;
+    await expectMessages([/shop: 1\d\d(\.\d+)? jobs wait/], '5m');
+    const [before] = await untilFindings(['shop: 150 jobs wait']);
+    expect((await starling('rules', 'shop')).output).toMatch(/queue-long: .* \(1 series\)\n {2}warning +queue_length/);
+    expect((await starling('rules', 'host-1')).output).not.toContain('there is no metric');
+
+    evaluatorOf(fleet, 'shop').node.restart();
+    await fleet.run('1m');
+    const dead = evaluatorOf(fleet, 'shop');
+    dead.cutPower();
+    await expectMessages([new RegExp(`^\\S+ ${dead.name} `)]);
+    await fleet.run('3m');
+    expect(evaluatorOf(fleet, 'shop')).not.toBe(dead);
+    expect(fleet.findings().find(({ name }) => name === 'shop')?.since).toBe(before?.since);
+    expect(fleet.takeTexts()).toEqual([]);
+
+    length = 5;
+    await expectMessages([/^Resolved: shop no longer has this problem/], '10m');
+  },
+);
+
+story(
+  'an alert lasts through restarts of the program and of the only node, and ends with its rule',
+  { machines: hosts(1), policy, warmUp: '1s' },
+  async ({ fleet, expectMessages }) => {
+    fleet.add(queue('shop', () => 150));
+    await expectMessages([/shop: 150 jobs wait/]);
+    fleet.machine('host-1').node.restart();
+    await fleet.run('2m');
+    fleet.machine('shop').node.restart();
+    await fleet.run('2m');
+    expect([fleet.takeTexts(), fleet.sentences()]).toEqual([[], ['shop: 150 jobs wait']]);
+    await fleet.apply({});
+    await expectMessages([/rule was changed/]);
+  },
+);
+
+story(
+  'a rollout of healthy replicas sends no message, and three replicas beyond the threshold send one',
+  { machines: [...hosts(3), ...['a', 'b', 'c'].map((id) => replica(`old-${id}`, () => 5))], policy },
+  async ({ fleet, expectMessages }) => {
+    for (const id of ['a', 'b', 'c']) fleet.machine(`old-${id}`).node.stop();
+    await fleet.run('3m');
+    let length = 5;
+    for (const id of ['a', 'b', 'c']) fleet.add(replica(`new-${id}`, () => length));
+    await fleet.run('6m');
+    expect([fleet.takeTexts(), fleet.sentences()]).toEqual([[], []]);
+    length = 150;
+    await expectMessages([/new-.: 150 jobs wait/]);
+    expect(fleet.sentences().sort()).toEqual(['a', 'b', 'c'].map((id) => `new-${id}: 150 jobs wait`));
+    length = 5;
+    await expectMessages([/^Resolved: new-./]);
+  },
+);
+
+story(
+  'Prometheus gets the series of a registry, and a rule follows its labelled series as they come and go',
+  { machines: hosts(2), policy, warmUp: '1s' },
+  async ({ fleet, expectMessages }) => {
+    const registry = new Registry();
+    const lengths = new Gauge({ name: 'queue_length', help: 'Jobs', labelNames: ['queue'], registers: [registry] });
+    new Counter({ name: 'orders', help: 'Orders', registers: [registry] }).inc(7);
+    lengths.set({ queue: 'mail' }, 0.25);
+    fleet.add(program('shop', (network) => network.metricsFrom(registry)));
+    await fleet.run('2m');
+    const page = await fleet.networkMetrics();
+    expect(page).toMatch(/^queue_length\{.*"shop".*queue="mail".*\} 0\.25$/m);
+    expect(page).toContain('# TYPE orders_total counter');
+
+    lengths.set({ queue: 'print' }, 150);
+    await expectMessages([/shop: 150 jobs wait/]);
+    lengths.remove({ queue: 'print' });
+    await expectMessages([/No longer measured/]);
+    expect(await fleet.networkMetrics()).not.toContain('queue="print"');
+  },
+);
