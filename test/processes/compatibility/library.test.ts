@@ -102,8 +102,6 @@ describe.skipIf(skipReason !== '')(`Programs beside a node of ${lastRelease}${sk
       `${reader.listen} is taken by another process. Choose another with the option listen`,
     );
     await expect(startIn('writer', 'nowhere')).rejects.toThrow('The option listen is invalid');
-    const withSeeds = { dir: site.file('writer'), seeds: [] };
-    await expect(library.startNetwork(withSeeds)).rejects.toThrow('"seeds" is no option of startNetwork');
     const before = reader.members().find(({ name }) => name === 'writer');
     writer = await start('writer');
     expect(before).toMatchObject({ id: writer.id, labels: { 'starling.mode': 'library' } });

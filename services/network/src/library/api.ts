@@ -1,10 +1,29 @@
 /** The types of `starling-telemetry/network`. They are published, so this file imports nothing. */
 
+/** Each option replaces the setting of the same name in the folder `dir`. */
 export interface NetworkOptions {
-  /** The folder that `starling join --dir` has written. It has the certificate, the roots, the seeds and the identity. */
-  readonly dir: string;
-  /** The address for gossip, UDP and TCP, such as `0.0.0.0:9740`. By default, `STARLING_LISTEN` in the folder's `node.env`. */
+  /**
+   * The folder that `starling join --dir` has written. It has the certificate, the roots, the seeds and the identity.
+   * Without a folder, pass `certificateDir`, `trustDir` and `dataDir`.
+   */
+  readonly dir?: string | undefined;
+  /** The address for gossip, UDP and TCP. By default `0.0.0.0:9740`. */
   readonly listen?: string | undefined;
+  /** Where to find other members, each as `host:port`. All addresses of a name are used. */
+  readonly seeds?: readonly string[] | undefined;
+  /** The name of this member. By default the host name. */
+  readonly name?: string | undefined;
+  readonly labels?: Readonly<Record<string, string>> | undefined;
+  /** The name of the network, which every certificate contains. By default `starling`. */
+  readonly cluster?: string | undefined;
+  /** The public keys whose revocations and seeds this member obeys. */
+  readonly operatorKeys?: readonly string[] | undefined;
+  /** The directory with `tls.crt` and `tls.key`. Each member needs a certificate of its own. */
+  readonly certificateDir?: string | undefined;
+  /** The directory with the trusted root certificates. */
+  readonly trustDir?: string | undefined;
+  /** The writable directory for the identity of this member, and for what it remembers. */
+  readonly dataDir?: string | undefined;
   /**
    * Makes this program a replica: one of several equal processes, such as the pods of a Deployment. A replica leaves every
    * list of members when it stops or dies, and nobody is notified. By default, a program is expected back.

@@ -16,8 +16,8 @@ import { loadCertificateCheck, securedParts } from '../secured-parts.js';
 import { StateFile } from '../storage/state-file.js';
 import { requestIncrementalCollection } from '../transport/native-memory.js';
 import type { Network, NetworkOptions } from './api.js';
-import { type FolderSettings, readHostFolder } from './host-folder.js';
 import { type RunningProgram, startProgram } from './program.js';
+import { type ProgramSettings, readProgramSettings } from './program-settings.js';
 
 export type * from './api.js';
 
@@ -28,7 +28,7 @@ type ErrorListener = (error: Error) => void;
  * with an error that names the cause, such as a wrong folder, a busy port, or a folder that another process uses.
  */
 export async function startNetwork(options: NetworkOptions): Promise<Network> {
-  const settings = readHostFolder({ ...options });
+  const settings = readProgramSettings({ ...options });
   const onError = isolated(options.onError);
   for (const warning of settings.warnings) onError(new Error(warning));
   const identity = await openOwnIdentity(settings, onError);
@@ -50,7 +50,7 @@ export async function startNetwork(options: NetworkOptions): Promise<Network> {
   }
 }
 
-async function openOwnIdentity({ dataDir }: FolderSettings, onError: ErrorListener): Promise<Identity> {
+async function openOwnIdentity({ dataDir }: ProgramSettings, onError: ErrorListener): Promise<Identity> {
   try {
     return await openIdentity(dataDir, (error) => error && onError(error));
   } catch (error) {
@@ -62,7 +62,7 @@ async function openOwnIdentity({ dataDir }: FolderSettings, onError: ErrorListen
 }
 
 async function openResources(
-  settings: FolderSettings,
+  settings: ProgramSettings,
   identity: Identity,
   log: NetworkLog,
   onFatalError: ErrorListener,

@@ -68,7 +68,7 @@ export class OwnDescriptor {
 }
 
 /** @throws TypeError or RangeError */
-function checkLabels(labels: unknown): void {
+export function checkLabels(labels: unknown): void {
   if (typeof labels !== 'object' || labels === null || Symbol.iterator in labels)
     throw new TypeError("The labels must be a plain object, such as { role: 'primary' }.");
   for (const [key, value] of Object.entries(labels)) {
