@@ -91,7 +91,7 @@ export class NetworkPast {
       ids.length === 0 ? undefined : await this.recent.read(ownRange.fromMs - offsetMs, new Set(mainMetrics));
     const meansOf = (id: NodeId): Record<string, (number | null)[]> => {
       const lists = [...(recent?.get(id) ?? [])].map(([metric, samples]) => {
-        const own = sampledValues(samples, registry.definition(metric)?.type, offsetMs);
+        const own = sampledValues(samples, registry.definition(metric), offsetMs);
         return [metric, resample(ownRange, [own, this.#inherited.get(id)?.get(metric) ?? []].flat()).means] as const;
       });
       return Object.fromEntries(lists);
@@ -164,7 +164,7 @@ export class NetworkPast {
     const former = this.former.at(atMs).filter((node) => !names.has(qualifiedNameOf(node)));
     const withValues = (node: NodeSummary): NodeSummary => {
       const values = [...(node.state === 'alive' ? (recent.get(node.id) ?? []) : [])].map(([id, samples]) => {
-        const past = sampledValues(samples, this.#table.metrics.definition(id)?.type, now.wallMs - now.monotonicMs);
+        const past = sampledValues(samples, this.#table.metrics.definition(id), now.wallMs - now.monotonicMs);
         return [id, valueAt([past], atMs) ?? null] as const;
       });
       return { ...node, values: Object.fromEntries(values) };

@@ -80,9 +80,12 @@ export class NodeHistory {
     const past = new Map<string, PastValues[]>();
     for (const id of metrics) {
       const samples = recent.get(id);
-      const type = this.#registry.definition(id)?.type;
+      const definition = this.#registry.definition(id);
+      // Without the definition of an ended series, the totals of a counter would pass for values.
       const sources = [
-        ...(samples === undefined ? [] : [sampledValues(samples, type, now.wallMs - now.monotonicMs)]),
+        ...(samples === undefined || definition === undefined
+          ? []
+          : [sampledValues(samples, definition, now.wallMs - now.monotonicMs)]),
         ...[this.#inherited?.get(id) ?? []].flat(),
         ...(published.get(id) ?? []),
       ];

@@ -6,6 +6,12 @@ import type { SampledValues } from './recent-samples.js';
 import { maxCalmGapMs, maxIdleGapMs, type PastValues } from './resample.js';
 
 /**
+ * The shortest times over which a rate is taken. Two fast samples may be milliseconds apart, so that rounding would decide
+ * their rate. A slow metric is read up to 2.5 s before the sample that dates it, which is 5 % of its window.
+ */
+const rateWindowsMs = { fast: 500, slow: 50_000 } as const;
+
+/**
  * Returns each metric's last hour and last day from a node's published history, optionally only for the given metrics.
  */
 export function valuesOf(
@@ -43,17 +49,12 @@ export function valuesOf(
  */
 export function sampledValues(
   samples: SampledValues,
-  type: MetricInfo['type'] | undefined,
+  definition: Pick<MetricInfo, 'type' | 'slow'> | undefined,
   offsetMs: number,
 ): PastValues {
-  const { timesMs, values, incarnations } = withSkippedValues(samples, type);
-  const means = values.map((value, i) => {
-    if (type !== 'counter') return value;
-    // A counter begins anew with its node: at zero, or in release 0.9.0 at the kernel's total.
-    if (incarnations[i] !== incarnations[i - 1]) return undefined;
-    const rate = (1_000 * (value - (values[i - 1] ?? Number.NaN))) / ((timesMs[i] ?? 0) - (timesMs[i - 1] ?? 0));
-    return rate >= 0 && Number.isFinite(rate) ? rate : undefined;
-  });
+  const filled = withSkippedValues(samples, definition?.type);
+  const { timesMs, values } = filled;
+  const means = definition?.type === 'counter' ? ratesOf(filled, definition.slow === true) : values;
   return {
     endMs: (timesMs.at(-1) ?? 0) + offsetMs,
     // Treat each value as covering 25 % more than the usual time between values, so that a slightly late value leaves
@@ -62,6 +63,22 @@ export function sampledValues(
     timesMs: timesMs.map((atMs) => atMs + offsetMs),
     means,
   };
+}
+
+/** Returns the rate at each sample, since the newest sample that is more than a window older and follows the last reset. */
+function ratesOf(samples: ReturnType<typeof withSkippedValues>, isSlow: boolean): (number | undefined)[] {
+  const { timesMs, values: totals, incarnations } = samples;
+  const windowMs = isSlow ? rateWindowsMs.slow : rateWindowsMs.fast;
+  let base = 0;
+  return totals.map((total, i) => {
+    const ageOf = (index: number): number => (timesMs[i] as number) - (timesMs[index] as number);
+    // A counter begins anew with its node: at zero, or in release 0.9.0 at the kernel's total.
+    if (incarnations[i] !== incarnations[i - 1]) base = i;
+    // A new counter of a user is published as zero, although it has had its first events by then.
+    if (total < (totals[i - 1] ?? 0) || (i === 1 && isSlow && totals[0] === 0)) base = i;
+    while (base < i && ageOf(base + 1) > windowMs) base += 1;
+    return ageOf(base) > windowMs ? (1_000 * (total - (totals[base] as number))) / ageOf(base) : undefined;
+  });
 }
 
 /**
