@@ -9,6 +9,8 @@ const answerOf = (lines: SeriesLine[], rest: SeriesResponse['rest'] = null): Ser
   ({
     from: new Date(0).toISOString(),
     stepSeconds: 60,
+    metric,
+    incomplete: [],
     lines,
     rest,
     machines: { answered: 2, unanswered: [], notAsked: 0 },
@@ -45,6 +47,17 @@ it('the preview compares each series of each machine, and not their sum', async 
   expect(minutesOf(single.lines, { direction: 'above', threshold: 5, overMinutes: 1 })).toEqual([[2, 3]]);
   const whole = { ...single, omitted: 0 };
   expect([isPartial(single, 1), isPartial(whole, 1), isPartial(whole, 0)]).toEqual([true, false, true]);
+});
+
+it('the preview leaves out a rate that lacks the events around a restart', async () => {
+  const [from, to] = [1, 2].map((minutes) => new Date(minutes * minute).toISOString());
+  const answer = {
+    ...answerOf([{ name: 'a', node: 'a', series: 1, values: [4, 0.5, 4, 0.5] }]),
+    metric: { ...metric, unit: '1/s' },
+    incomplete: [{ name: 'a', reason: 'not-measured', from, to }],
+  } as SeriesResponse;
+  const { lines } = await askSingleSeries(() => Promise.resolve(answer), 1);
+  expect(minutesOf(lines, { direction: 'below', threshold: 1, overMinutes: 1 })).toEqual([[3, 4]]);
 });
 
 it('the question of a chart becomes a rule, with the threshold in the unit of the metric', () => {

@@ -2,7 +2,13 @@
  * Finds when a rule would have fired. A rule evaluates each series on each machine, whereas a line of a chart may add up many
  * series. So the preview asks for the single series, and counts the series that it could not get.
  */
-import { decodeLineLabels, describeMissingMachines, type SeriesLine, type SeriesResponse } from '@starling/contract';
+import {
+  decodeLineLabels,
+  describeMissingMachines,
+  includesTime,
+  type SeriesLine,
+  type SeriesResponse,
+} from '@starling/contract';
 import type { AlertChoice } from './rule-form.js';
 import type { Period } from './view-history.js';
 
@@ -53,10 +59,14 @@ export async function askSingleSeries(ask: Ask, expectedSeries: number): Promise
     machines.map(({ node = '', series }) => ask({ by: 'labels', node, ...sizeFor(series) })),
   );
   const answers = [...byLabels, { ...byMachine, lines: byMachine.lines.slice(maxMachinesByLabels) }];
-  const lines = answers.flatMap(({ from, stepSeconds, lines: all }) =>
-    all
+  const lines = answers.flatMap((answer) =>
+    answer.lines
       .filter(({ series }) => series === 1)
-      .map(({ values }) => ({ fromMs: Date.parse(from), stepMs: 1_000 * stepSeconds, values })),
+      .map((line) => ({
+        fromMs: Date.parse(answer.from),
+        stepMs: 1_000 * answer.stepSeconds,
+        values: measuredValuesOf(line, answer),
+      })),
   );
   const [first = [], ...others] = byLabels.flatMap((answer) => answer.lines.map(({ name }) => decodeLineLabels(name)));
   return {
@@ -65,6 +75,17 @@ export async function askSingleSeries(ask: Ask, expectedSeries: number): Promise
     labels: first.filter((label) => others.every((labels) => labels.includes(label))),
     missing: [...new Set(answers.flatMap(({ machines: asked }) => describeMissingMachines(asked)))],
   };
+}
+
+/** A rate lacks events in a step that is marked as not measured, so it would cross a lower threshold that no rule crosses. */
+function measuredValuesOf({ name, node, values }: SeriesLine, answer: SeriesResponse): SeriesLine['values'] {
+  const { metric, incomplete, from, stepSeconds } = answer;
+  const gaps = incomplete.filter(
+    (span) => span.reason === 'not-measured' && (node === undefined || span.name === name),
+  );
+  const isMarked = (step: number): boolean =>
+    gaps.some((span) => includesTime(span, Date.parse(from) + 1_000 * stepSeconds * step));
+  return metric.unit.endsWith('/s') ? values.map((value, step) => (isMarked(step) ? null : value)) : values;
 }
 
 /** Returns true if the rule may have fired at times that the preview cannot see. */
