@@ -52,6 +52,7 @@ export const stages = [
       {
         files: [
           `${integration}/quic-gossip.test.ts`,
+          'test/fleet/numbers/',
           'test/fleet/jobs.test.ts',
           'services/',
           'ui/',

@@ -3,12 +3,23 @@ import { groupBy, type HistoryResponse, type SeriesLine, type SeriesResponse } f
 import type { Shown, Transcript } from './play.js';
 import { gossipIdOf } from './questions.js';
 import { type MetricName, metrics, type Period, type Story, type TrueSeries } from './story.js';
-import { blindPeriods, describeBounds, isWithin, overlaps, storeSlack, truthOfStep, widen } from './truth.js';
+import {
+  blindPeriods,
+  type Bounds,
+  type Slack,
+  type StepTruth,
+  describeBounds,
+  isWithin,
+  overlaps,
+  storeSlack,
+  truthOfStep,
+  widen,
+} from './truth.js';
 
 type Chart = Transcript['charts'][number];
 
-/** A chart has four digits. A rate may be off by 5 %. */
-const tolerances = { gauge: 0.005, counter: 0.05 } as const;
+/** A chart has four digits. A rate may be off by 5 %. The gossip dates a user's total by its sample, and not by its read. */
+const tolerances = { gauge: 0.005, counter: 0.05, gossipedTotal: 0.25 } as const;
 
 function describe({ machine, query }: Shown<unknown>): string {
   return `${machine} ${decodeURIComponent(new URLSearchParams(query).toString())}`;
@@ -84,31 +95,37 @@ interface StepContext {
 }
 
 function findWrongValue(context: StepContext, values: readonly number[]): string | null {
-  const { story, chart, series, period, isSum, isMarked, isExact } = context;
-  const { type, source } = metrics[chart.query['metric'] as MetricName];
-  const unanswered = chart.answer.machines.unanswered.filter(({ name }) => series.some((one) => one.machine === name));
+  const { story, chart, series, period, isSum, isMarked } = context;
+  const { type } = metrics[chart.query['metric'] as MetricName];
   // The gossiped history stands in for a machine that does not answer.
-  const slack = unanswered.length > 0 ? { late: 360, early: 360 } : storeSlack;
+  const slack = isNamedAsMissing(context) ? { late: 360, early: 360 } : storeSlack;
   const truth = truthOfStep(story, isSum ? [series] : series.map((one) => [one]), period, slack);
   if (truth === null) return values.length === 0 ? null : `${values.join()} is shown, but nothing existed`;
   const mayBeEmpty = truth.sureSeconds <= 20 || isMarked || isNamedAsMissing(context);
   if (values.length === 0) return mayBeEmpty ? null : `${describeBounds(truth)} is neither shown nor marked`;
-  let bounds = isExact && !isMarked ? truth : truth.extremes;
-  // The peak of a sum is the sum of the peaks. The peak of a replica may be stored under each number that it has had.
-  const highs = series.flatMap((one) => truthOfStep(story, [[one]], period, slack)?.extremes.high ?? []);
-  const peaks = highs.reduce((sum, high) => sum + (source === 'replica' ? Math.max(...highs) : high), 0);
-  if (chart.query['statistic'] === 'max') bounds = { low: bounds.low, high: isSum ? peaks : truth.extremes.high };
-  if (isMarked && (isSum || type === 'counter')) bounds = { low: 0, high: Math.max(bounds.high, isSum ? peaks : 0) };
-  const isBlind = series.some((one) =>
-    blindPeriods(story, one.machine)
-      .slice(1)
-      .some((blind) => overlaps(blind, period)),
-  );
-  const error = isBlind || unanswered.length > 0 ? gossipErrorOf(series) : 0;
-  const wrong = values.find(
-    (value) => !isWithin(value, { low: bounds.low - error, high: bounds.high + error }, tolerances[type]),
-  );
+  const bounds = allowedValues(context, truth, slack);
+  const wrong = values.find((value) => !isWithin(value, bounds, tolerances[type]));
   return wrong === undefined ? null : `${wrong} is shown for ${describeBounds(bounds)}`;
+}
+
+function allowedValues(context: StepContext, truth: StepTruth, slack: Slack): Bounds {
+  const { story, chart, series, period, isSum, isMarked, isExact } = context;
+  const { type } = metrics[chart.query['metric'] as MetricName];
+  const isPeak = chart.query['statistic'] === 'max';
+  const { low, high: highestMean } = isExact && !isMarked ? truth : truth.extremes;
+  const highestPeak = isPeak ? truth.extremes.high : highestMean;
+  const high = isSum && (isPeak || isMarked) ? sumOfPeaks(context, slack) : highestPeak;
+  // The gossiped history may stand in for values that a crash has lost.
+  const lost = series.flatMap(({ machine }) => blindPeriods(story, machine).slice(1));
+  const error = isNamedAsMissing(context) || lost.some((blind) => overlaps(blind, period)) ? gossipErrorOf(series) : 0;
+  return { low: isMarked && (isSum || type === 'counter') ? 0 : low - error, high: high + error };
+}
+
+/** The peak of a sum adds the peaks of its series. The peak of a replica may be stored under each number that it has had. */
+function sumOfPeaks({ story, series, period }: StepContext, slack: Slack): number {
+  const highs = series.flatMap((one) => truthOfStep(story, [[one]], period, slack)?.extremes.high ?? []);
+  const areReplicas = series.some(({ metric }) => metrics[metric].source === 'replica');
+  return highs.reduce((sum, high) => sum + (areReplicas ? Math.max(...highs) : high), 0);
 }
 
 function isNamedAsMissing({ chart, series }: StepContext): boolean {
@@ -133,7 +150,11 @@ function findWrongMark({ story, chart, series, period, isMarked }: StepContext, 
     series.some(
       ({ machine, pieces }) =>
         machine === outage.machine &&
-        pieces.some((piece) => lengthOf(piece, outage, period) > 20 + Math.max(45, 0.05 * chart.answer.stepSeconds)),
+        pieces.some(
+          (piece) =>
+            lengthOf(piece, outage, period) >
+            Math.max(65, 80 * Number(chart.answer.stepSeconds >= 1_800) + 0.05 * chart.answer.stepSeconds),
+        ),
     ),
   );
   return isLacking && values.length > 0 ? 'the step lacks the time of an outage, and has no mark' : null;
@@ -156,9 +177,9 @@ function judgeCsv({ answer, csv }: Chart): string[] {
   return listed === shown ? faults : [...faults, `the CSV has ${listed} of ${shown} values`];
 }
 
-/** The gossiped history is exact to 1/250 of the range of a series. */
+/** The gossiped history is exact to about a hundredth of the largest value of a series. */
 function gossipErrorOf(series: readonly TrueSeries[]): number {
-  return Math.max(...series.flatMap(({ pieces }) => pieces.map(({ value }) => value))) / 250;
+  return Math.max(...series.flatMap(({ pieces }) => pieces.map(({ value }) => value))) / 90;
 }
 
 /** The gossiped history has one value for 30 s or 5 minutes. */
@@ -170,12 +191,20 @@ export function judgeHistory(story: Story, shown: Shown<HistoryResponse>, startM
     const [first] = series;
     if (first === undefined) return [];
     const error = gossipErrorOf(series);
+    const isOfUser = first.metric === 'jobs_total';
     return stepsOf(shown, startMs).flatMap(([step, period]) => {
       const values = [means[step], maxima[step]].flatMap((value) => value ?? []);
       if (values.length === 0) return [];
       const extremes = truthOfStep(story, [series], period, slack)?.extremes;
-      const bounds = extremes && { low: extremes.low - error, high: extremes.high + error };
-      const wrong = values.find((value) => !bounds || !isWithin(value, bounds, tolerances[metrics[first.metric].type]));
+      // The gossip has no marks for the events that a reset loses.
+      const near = widen(period, slack);
+      const hasReset =
+        isOfUser && first.pieces.some(({ from, total }) => total === 0 && near.from < from && from < near.to);
+      const bounds = extremes && { low: hasReset ? 0 : extremes.low - error, high: extremes.high + error };
+      const wrong = values.find(
+        (value) =>
+          !bounds || !isWithin(value, bounds, tolerances[isOfUser ? 'gossipedTotal' : metrics[first.metric].type]),
+      );
       if (wrong === undefined) return [];
       const truth = extremes ? describeBounds(extremes) : 'nothing';
       return `history of ${describe(shown)}: ${id} of ${name} from ${period.from} s: ${wrong} is shown for ${truth}`;

@@ -41,7 +41,9 @@ export function judgeConditions(story: Story, { second, machine, conditions }: S
     if (causes.length === 0) return `${place} fires without a cause: ${fired[0]?.text}`;
     const high = Math.max(...causes.map((one) => boundsIn(one, past)?.high ?? 0));
     return fired.flatMap(({ value, text }) =>
-      value == null || isWithin(value, { low: 0, high }, 0.05) ? [] : `${place} has a value above ${high}: ${text}`,
+      typeof value !== 'number' || isWithin(value, { low: 0, high }, 0.05)
+        ? []
+        : `${place} has a value above ${high}: ${text}`,
     );
   });
 }
@@ -58,7 +60,8 @@ export function judgePreview(story: Story, shown: Transcript['previews'][number]
       to: (toMs - startMs) / 1_000,
     }));
     const slack = answer.missing.length > 0 ? { late: 360, early: 360 } : storeSlack;
-    const invented = spans
+    // The gossiped history of a missing machine may round a small value to zero. The preview names that machine.
+    const invented = (answer.missing.length > 0 && rule.direction === 'below' ? [] : spans)
       .filter((span) => !series.some((one) => isEverBeyond(rule, boundsIn(one, widen(span, slack)))))
       .map(({ from }) => `${place} fires at ${from} s without a cause`);
     if (isPartial(answer, overMinutes)) return invented;

@@ -1,0 +1,36 @@
+/** A few seeds of the oracle for numbers. `npm run oracle` plays many. */
+import { beforeAll, expect, it } from 'vitest';
+import { isThorough } from '../../support/repetitions.js';
+import { judge } from './judge.js';
+import { play, type Transcript } from './play.js';
+import { storyOf } from './story.js';
+
+/** In this story, a node crashes, a machine loses its power, and a counter's file is deleted. */
+const story = storyOf(21);
+let transcript: Transcript;
+
+beforeAll(async () => {
+  transcript = await play(story);
+});
+
+it('every door tells a story with outages, or marks what it lacks', () => {
+  expect(judge(story, transcript)).toEqual([]);
+});
+
+it.each(isThorough ? Array.from({ length: 20 }, (_, i) => i + 1) : [4])('every door tells story %i', async (seed) => {
+  expect(judge(storyOf(seed), await play(storyOf(seed)))).toEqual([]);
+});
+
+it('the judge finds a fault at each door if the true values are a hundred times larger', () => {
+  const series = story.series.map((one) => ({
+    ...one,
+    pieces: one.pieces.map((piece) => ({ ...piece, value: 100 * piece.value })),
+  }));
+  const doors = new Set(judge({ ...story, series }, transcript).map((fault) => fault.split(' ')[0]));
+  expect([...doors].sort()).toEqual(['/metrics/network:', '/metrics:', 'chart', 'history', 'preview', 'rule']);
+});
+
+it('the judge finds a zero in the place of an absent value in a CSV file', () => {
+  const charts = transcript.charts.map((chart) => ({ ...chart, csv: chart.csv.replaceAll(/,(?=,|\n)/g, ',0') }));
+  expect(judge(story, { ...transcript, charts }).join()).toContain('the CSV row');
+});
