@@ -5,7 +5,7 @@ import { judge } from './judge.js';
 import { play, type Transcript } from './play.js';
 import { storyOf } from './story.js';
 
-/** In this story, a node crashes, a machine loses its power, and a counter's file is deleted. */
+/** In this story, nodes stop and crash, a counter's file is deleted, and a replica follows another after a pause. */
 const story = storyOf(21);
 let transcript: Transcript;
 

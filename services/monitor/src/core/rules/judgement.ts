@@ -54,6 +54,7 @@ export class Judgement {
    */
   isRuleChanged = false;
   #measured: number | null = null;
+  #isInterrupted = false;
 
   constructor(name: string, rule: Rule, metric: MetricDefinition, state?: JudgementState) {
     this.name = name;
@@ -103,6 +104,7 @@ export class Judgement {
   /** Call this when a measurement has no value for the series. A condition that is firing keeps firing. */
   interrupt(): void {
     this.#warning.interrupt();
+    this.#isInterrupted = true;
     this.#measured = null;
   }
 
@@ -145,7 +147,11 @@ export class Judgement {
     const point = isGrowth ? (this.#total.next(value) ?? value) : value;
     this.#newest = value;
     if (this.#overSeconds === Number.POSITIVE_INFINITY) this.#baseline = Math.min(this.#baseline ?? value, value);
+    // The total of a replica stands still while no replica runs, which must not count as a rate of zero.
+    const skipsGap = this.#isInterrupted && this.#measure === 'rate' && !reservedName.test(this.metric.name);
+    this.#isInterrupted = false;
     if (this.#window === null) this.#window = new TimeWindow(this.#overSeconds, point, atMs);
+    else if (skipsGap) this.#window.resume(point, atMs);
     else this.#window.add(point, atMs);
     return this.#window;
   }

@@ -52,6 +52,20 @@ export class TimeWindow {
     while (this.#points.length > 1 && (this.#points[1] as Point).atMs <= atMs - this.#lengthMs) this.#points.shift();
   }
 
+  /** Continues with a total after a time without values. That time and its increase do not count, as if it had not passed. */
+  resume(total: number, atMs: number): void {
+    const last = this.#newest;
+    if (atMs - last.atMs > minPauseMs) return this.add(total, atMs);
+    const shift = (point: Point): Point => ({
+      ...point,
+      atMs: point.atMs + atMs - last.atMs,
+      value: point.value + total - last.value,
+    });
+    const isNewestKept = last === this.#points.at(-1);
+    this.#points = this.#points.map(shift);
+    this.#newest = isNewestKept ? (this.#points.at(-1) as Point) : shift(last);
+  }
+
   /** True once the collected values span the whole length of the sliding window. */
   get isFull(): boolean {
     return this.#newest.atMs - this.#oldest.atMs >= this.#lengthMs;
