@@ -62,9 +62,9 @@ async function pastOf(machine: Machine): Promise<Past> {
   return { name, byProblem: groupBy(entries, problemOf), notes: spread.sort().join('; ') };
 }
 
-/** The two sides of a cut have different words for one fault, and each side misses the other side. */
+/** The two sides of a cut have different words for one fault, and each side misses the other side with its senders. */
 function problemOf({ finding }: Told): string {
-  const isAway = isAbsence(finding) || ['cut-off', 'zone-unreachable'].includes(finding.cause);
+  const isAway = isAbsence(finding) || ['cut-off', 'zone-unreachable', 'no-sender'].includes(finding.cause);
   return isAway ? 'absence' : finding.key;
 }
 
