@@ -1,11 +1,36 @@
 /**
  * Bundles `starling-telemetry/network`. Unlike the services, the library is a plain ES module without a code cache, because
- * it runs in other people's programs, with their flags and their version of Node.js.
+ * it runs in other people's programs, with their flags and their version of Node.js. Those programs may bundle
+ * the library again, so the library must not read a file of its package.
  */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'vite';
 import { root } from './setup.mjs';
+
+/** @type {import('vite').Plugin} */
+const builtInVersion = {
+  name: 'built-in-version',
+  load(id) {
+    if (!id.endsWith('/services/network/src/library/version.ts')) return null;
+    const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+    return `export const version = ${JSON.stringify(version)};`;
+  },
+};
+
+/**
+ * Makes `import.meta.url` work after esbuild has converted the library to CommonJS, where `import.meta` is empty. The
+ * loader of the QUIC library needs that URL to find its binary.
+ * @type {import('vite').Plugin}
+ */
+const portableModuleUrl = {
+  name: 'portable-module-url',
+  renderChunk(code) {
+    if (!code.includes('import.meta.url')) return null;
+    const portable = code.replaceAll('import.meta.url', '(import.meta.url ?? urlOfFile(__filename).href)');
+    return `import { pathToFileURL as urlOfFile } from "node:url";\n${portable}`;
+  },
+};
 
 /** @param {string} dist the folder `dist` of services/network */
 export async function bundleLibrary(dist) {
@@ -13,11 +38,11 @@ export async function bundleLibrary(dist) {
     configFile: false,
     root,
     logLevel: 'warn',
+    plugins: [builtInVersion, portableModuleUrl],
     ssr: { noExternal: true, resolve: { conditions: ['source', 'node', 'default'] } },
     build: {
       target: 'node20',
       minify: false,
-      // The library finds its package.json two folders above its entry.
       outDir: join(dist, 'bundle-library'),
       ssr: true,
       license: { fileName: 'licenses.md' },
@@ -30,5 +55,5 @@ export async function bundleLibrary(dist) {
     },
   });
   // The entry is written last, because its time marks the bundle as current.
-  writeFileSync(join(dist, 'bundle.js'), `export { startNetwork } from './bundle-library/index.js';\n`);
+  writeFileSync(join(dist, 'bundle.js'), `export * from './bundle-library/index.js';\n`);
 }

@@ -8,7 +8,6 @@ import type { DriverOptions } from './driver/driver.js';
 import { StartError, withListenErrors } from './errors.js';
 import type { Identity } from './identity/identity.js';
 import { createSignatureVerifier } from './identity/verify-signature.js';
-import type { NetworkLog } from './log.js';
 import { claimedFactsOf } from './members/claimed-facts.js';
 import type { NetworkSettings } from './settings.js';
 import { openTransport } from './transport/dual-transport.js';
@@ -65,16 +64,16 @@ export function securedParts(
 
 /**
  * Returns a function that throws if the QUIC library refuses the certificates. Without that library, the function accepts all.
+ * @param onFallback called if gossip will use TCP because the library cannot be loaded
  * @throws StartError if the settings demand QUIC, and the library cannot be loaded
  */
 export function loadCertificateCheck(
-  settings: NetworkSettings,
-  log: NetworkLog,
+  transport: NetworkSettings['transport'],
+  onFallback: (reason: string) => void,
 ): Promise<(certificates: TlsCertificates) => void> {
   return loadQuicCertificateCheck().catch((error: Error) => {
-    if (settings.transport === 'quic') throw new StartError(error.message);
-    if (settings.transport === 'auto')
-      log.info({ reason: error.message }, 'Gossip uses TCP, because QUIC is not available');
+    if (transport === 'quic') throw new StartError(error.message);
+    if (transport === 'auto') onFallback(error.message);
     return () => undefined;
   });
 }

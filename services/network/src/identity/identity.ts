@@ -128,7 +128,7 @@ function privateKeyOf(pem: string): KeyObject | null {
   }
 }
 
-function nodeIdOf(privateKey: KeyObject): NodeId {
+export function nodeIdOf(privateKey: KeyObject): NodeId {
   const { x = '' } = createPublicKey(privateKey).export({ format: 'jwk' });
   return toHex(Buffer.from(x, 'base64url'));
 }

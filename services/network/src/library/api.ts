@@ -36,6 +36,8 @@ export interface NetworkOptions {
   readonly onError?: ((error: Error) => void) | undefined;
 }
 
+export type TestNetworkOptions = Pick<NetworkOptions, 'onError'>;
+
 export interface Member {
   /** The member's Ed25519 public key in hexadecimal. It stays the same across restarts. */
   readonly id: string;
@@ -119,3 +121,12 @@ export interface Network {
   /** Sends the last values and a farewell, closes the port, and releases the folder. */
   readonly stop: () => Promise<void>;
 }
+
+/** A tuple of `Count` members, so that `const [a, b] = await startTestNetwork(2)` needs no check for undefined. */
+export type TestMembers<Count extends number, Found extends Network[] = []> = Found['length'] extends 11
+  ? Network[]
+  : number extends Count
+    ? Network[]
+    : Found['length'] extends Count
+      ? Found
+      : TestMembers<Count, [...Found, Network]>;

@@ -1,8 +1,16 @@
-import { expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { modulesLoadedBy } from '../../../../test/support/loaded-modules.js';
 
+let files: string[] = [];
+beforeAll(() => {
+  files = modulesLoadedBy("import './services/network/dist/library/index.js';");
+});
+
 it('the library loads only the packages of the network layer, and nothing of the contract', () => {
-  const files = modulesLoadedBy("import './services/network/dist/library/index.js';");
   const packages = new Set(files.flatMap((file) => /^services\/([^/]+)\//.exec(file)?.[1] ?? []));
   expect([...packages].sort()).toEqual(['gossip', 'network', 'runtime']);
+});
+
+it('the import of the library loads neither the test network nor a package for certificates or Kubernetes', () => {
+  expect(files.filter((file) => /test-network|@peculiar|reflect-metadata|@kubernetes/.test(file))).toEqual([]);
 });

@@ -4,24 +4,23 @@
  * This file opens the real folder, key, certificates and sockets, and program.ts runs topics and members on them. The
  * library takes over no part of its process: it installs no signal handler, sets no flag of V8, and writes no output.
  */
-import { readFileSync } from 'node:fs';
 import { openFilesSource } from '../certificates/certificate-source.js';
 import { createRandom, systemClock, systemScheduler } from '../clock.js';
 import { type Identity, openIdentity } from '../identity/identity.js';
 import { IdentityError } from '../identity/identity-error.js';
-import type { NetworkLog } from '../log.js';
 import type { MemberResources } from '../local-member.js';
 import { watchRetirementRequest } from '../members/retirement.js';
 import { loadCertificateCheck, securedParts } from '../secured-parts.js';
 import { StateFile } from '../storage/state-file.js';
 import { requestIncrementalCollection } from '../transport/native-memory.js';
-import type { Network, NetworkOptions } from './api.js';
+import type { Network, NetworkOptions, TestMembers, TestNetworkOptions } from './api.js';
+import { type ErrorListener, isolated, logTo } from './error-listener.js';
 import { type RunningProgram, startProgram } from './program.js';
 import { type ProgramSettings, readProgramSettings } from './program-settings.js';
+import { tcpFallbackError } from './tcp-fallback.js';
+import { version } from './version.js';
 
 export type * from './api.js';
-
-type ErrorListener = (error: Error) => void;
 
 /**
  * Joins the network. The promise resolves when this member listens, and the other members appear a moment later. It rejects
@@ -34,9 +33,9 @@ export async function startNetwork(options: NetworkOptions): Promise<Network> {
   const identity = await openOwnIdentity(settings, onError);
   const fatal = new AbortController();
   try {
-    const resources = await openResources(settings, identity, logTo(onError), (error) => fatal.abort(error));
+    const resources = await openResources(settings, identity, onError, (error) => fatal.abort(error));
     const program = await startProgram(resources, {
-      version: readVersion(),
+      version,
       operatorKeys: settings.operatorKeys,
       isReplica: settings.isReplica,
       onError,
@@ -48,6 +47,18 @@ export async function startNetwork(options: NetworkOptions): Promise<Network> {
     await identity.release();
     throw error;
   }
+}
+
+/**
+ * Starts 1 to 10 members for a unit test, named `member-1`, `member-2` and so on. The promise resolves when each member lists
+ * all members as alive. The members gossip on 127.0.0.1, and write no file. Stop each member at the end of the test.
+ */
+export async function startTestNetwork<const Count extends number>(
+  count: Count,
+  options: TestNetworkOptions = {},
+): Promise<TestMembers<Count>> {
+  const { startTestMembers } = await import('./test-network.js');
+  return (await startTestMembers(count, options)) as TestMembers<Count>;
 }
 
 async function openOwnIdentity({ dataDir }: ProgramSettings, onError: ErrorListener): Promise<Identity> {
@@ -64,10 +75,13 @@ async function openOwnIdentity({ dataDir }: ProgramSettings, onError: ErrorListe
 async function openResources(
   settings: ProgramSettings,
   identity: Identity,
-  log: NetworkLog,
+  onError: ErrorListener,
   onFatalError: ErrorListener,
 ): Promise<MemberResources> {
-  const checkQuicCertificates = await loadCertificateCheck(settings, log);
+  const log = logTo(onError);
+  const checkQuicCertificates = await loadCertificateCheck(settings.transport, (reason) =>
+    onError(tcpFallbackError(reason)),
+  );
   const certificates = await openFilesSource({
     ...settings,
     nodeId: identity.nodeId,
@@ -114,26 +128,4 @@ function toNetwork(
   fatal.addEventListener('abort', () => stopBecause(fatal.reason as Error));
   const { retire: _, ...network } = program;
   return { ...network, stop };
-}
-
-/** The network reports errors from inside its own work, so the program's listener runs afterwards, and cannot break that work. */
-function isolated(onError: NetworkOptions['onError']): ErrorListener {
-  return (error) =>
-    void Promise.resolve(error)
-      .then(onError)
-      .catch(() => undefined);
-}
-
-/** Turns the warnings and errors of the log into errors for the program. */
-function logTo(onError: ErrorListener): NetworkLog {
-  const report = (fields: object, text: string): void => {
-    const details = Object.entries(fields).map(([name, value]) => `${name}: ${String(value)}`);
-    onError(new Error(details.length === 0 ? text : `${text} (${details.join(', ')})`));
-  };
-  return { info: () => undefined, warn: report, error: report };
-}
-
-function readVersion(): string {
-  const manifest = readFileSync(new URL('../../package.json', import.meta.url), 'utf8');
-  return (JSON.parse(manifest) as { readonly version: string }).version;
 }

@@ -15,7 +15,9 @@ export async function openCertificates(
   onWaiting: (reason: string | null) => void,
 ): Promise<OpenCertificates> {
   const { settings, identity, log, stopping, kubernetesApi, random } = base;
-  const checkQuicCertificates = await loadCertificateCheck(settings, log);
+  const checkQuicCertificates = await loadCertificateCheck(settings.transport, (reason) =>
+    log.info({ reason }, 'Gossip uses TCP, because QUIC is not available'),
+  );
   const { certificates } = settings;
   const hasAnchors = certificates.source === 'request' && certificates.anchors.length > 0;
   let obstacle: ReturnType<OpenCertificates['renewalObstacle']> = null;
