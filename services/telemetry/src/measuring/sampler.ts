@@ -5,7 +5,7 @@
 import type { RankedReading as Reading } from './reading.js';
 import { selectionKeyOf, selectSeries } from './selection.js';
 import { isDeepStrictEqual } from 'node:util';
-import { type Descriptor, type Input, limits, type MetricDefinition, metricId } from '@starling/gossip';
+import { type Descriptor, type Input, limits, sampleValuesOf } from '@starling/gossip';
 import type { Scheduler, Task } from '@starling/runtime';
 
 export interface SamplerOptions {
@@ -94,7 +94,9 @@ export class Sampler {
     this.#planSlowReading(nextInMs);
     if (slow !== null) return this.#sampleAll(readings, slow);
     judge(readings, false);
-    return this.#descriptor === null ? [] : [{ type: 'sampled', values: valuesOf(this.#descriptor.metrics, readings) }];
+    return this.#descriptor === null
+      ? []
+      : [{ type: 'sampled', values: sampleValuesOf(this.#descriptor.metrics, readings) }];
   }
 
   /** Stops the planned reading. */
@@ -138,14 +140,9 @@ export class Sampler {
       ...(isChanged ? [{ type: 'descriptor-changed', descriptor } as const] : []),
       {
         type: 'sampled',
-        values: valuesOf(descriptor.metrics, fast),
-        slowValues: valuesOf(descriptor.slowMetrics, slow),
+        values: sampleValuesOf(descriptor.metrics, fast),
+        slowValues: sampleValuesOf(descriptor.slowMetrics, slow),
       },
     ];
   }
-}
-
-function valuesOf(metrics: readonly MetricDefinition[], readings: readonly Reading[]): (number | undefined)[] {
-  const values = new Map(readings.map(({ metric, value }) => [metricId(metric), value]));
-  return metrics.map((metric) => values.get(metricId(metric)));
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Machine } from '../machine/machine.js';
 import { setImmediate } from 'node:timers/promises';
 import { jobMetrics, openRunMetric } from './job-runs.js';
-import { chooseExponent, fitsSample, type MetricDefinition, metricId } from '@starling/gossip';
+import { chooseExponent, fitsSample, type MetricDefinition, metricId, unitOfName } from '@starling/gossip';
 import { NewCounters } from './new-counters.js';
 import type { PrometheusSeries } from './prometheus-text.js';
 import {
@@ -369,10 +369,6 @@ function errorOfSeries(
   return count < wholeBudget.series ? null : budgetText;
 }
 
-/** By the last word of the name, before `_total` or `_sum`. */
-const units: Readonly<Record<string, string>> = { seconds: 's', bytes: 'By', celsius: 'Cel', percent: '%' };
-
 export function defineMetric({ name, labels, type }: PrometheusSeries, exponent: number): MetricDefinition {
-  const word = /_([a-z]+)(?:_total|_sum)?$/.exec(name)?.[1] ?? '';
-  return { name, attributes: labels, unit: Object.hasOwn(units, word) ? (units[word] as string) : '1', type, exponent };
+  return { name, attributes: labels, unit: unitOfName(name), type, exponent };
 }
