@@ -1,6 +1,6 @@
 /** Makes up the spreading of a record over the connections of a made-up network. */
 import type { TraceResponse } from '@starling/contract';
-import { isReporter, maxReporters, traceIntervalMs } from '../../../services/telemetry/src/traces/sample.js';
+import { isReporter, maxReporters, traceIntervalMs } from '../../../services/network/src/traces/sample.js';
 import type { MadeUpNode } from './made-up-node.js';
 import type { MadeUpOverlay } from './made-up-overlay.js';
 import type { MadeUpView } from './made-up-view.js';

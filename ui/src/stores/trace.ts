@@ -30,15 +30,18 @@ export function useTrace(origin: () => string | null = () => null): ShownTrace {
   const page = usePage();
   const { idle } = useIdle(unattendedAfterMs);
   const trace = shallowRef<Trace | null>(null);
-  // A program reports no arrival.
-  const nodes = computed(() =>
-    [...(network.newest.value?.nodes.values() ?? [])].flatMap(({ node }) =>
-      node.state === 'left' || isProgram(node) ? [] : node,
-    ),
+  const members = computed(() =>
+    [...(network.newest.value?.nodes.values() ?? [])].flatMap(({ node }) => (node.state === 'left' ? [] : node)),
   );
+  // A program of 0.9.0 takes no part in a trace, and so must not count as unreached.
+  const nodes = computed(() => {
+    const { origin: signer, arrivals = [], unreported = [] } = trace.value ?? {};
+    const participants = new Set([signer, ...arrivals.map(({ node }) => node), ...unreported]);
+    return members.value.filter((node) => !isProgram(node) || participants.has(node.id));
+  });
   const { answer, error } = usePoll({
     wanted: () =>
-      page.pastMs === null && !page.isPaused && nodes.value.length > 1 ? `${origin()} ${idle.value}` : null,
+      page.pastMs === null && !page.isPaused && members.value.length > 1 ? `${origin()} ${idle.value}` : null,
     intervalMs: (_count, latest) => {
       if (latest?.response.state === 'measuring') return measuringIntervalMs;
       return idle.value || latest?.response.state !== 'waiting'
@@ -64,7 +67,7 @@ export function useTrace(origin: () => string | null = () => null): ShownTrace {
     if (trace.value !== null && view !== null)
       return describeTrace(trace.value, nameOf(view, trace.value.origin), nodes.value);
     if (answer.value?.response.state === 'off') return `${network.fromName.value} is set not to measure the gossip.`;
-    if (nodes.value.length <= 1) return 'The way of a record is measured among nodes, and programs report no arrival.';
+    if (members.value.length <= 1) return 'The way of a record is measured as soon as there is a second member.';
     return error.value ?? 'Measuring how a record spreads ...';
   });
   const others = computed(() => (trace.value === null ? 0 : countOthers(trace.value, nodes.value.length)));

@@ -42,6 +42,7 @@ export * from './seed-list.js';
 export * from './signature.js';
 export * from './spiffe-id.js';
 export * from './topics.js';
+export * from './trace.js';
 export * from './trust.js';
 export { encodeUtf8, truncateText } from './utf8.js';
 export * from './watched.js';

@@ -1,8 +1,9 @@
 /** Runs the metrics, the topics and the list of members for a program. The caller passes the key, the files, the clock and the sockets. */
 import { setImmediate } from 'node:timers/promises';
-import { type Input, topicsKind } from '@starling/gossip';
+import { encodeTraceStep, type Input, topicsKind, traceKindNumber } from '@starling/gossip';
 import { TaskGroup } from '@starling/runtime';
 import { LocalMember, type MemberResources } from '../local-member.js';
+import { TraceParticipant } from '../traces/participant.js';
 import type { Network } from './api.js';
 import { Joining } from './joining.js';
 import { watchNetworkFaults } from './network-faults.js';
@@ -51,7 +52,7 @@ export async function startProgram(resources: MemberResources, options: ProgramO
   };
   const member: LocalMember = new LocalMember(resources, {
     descriptor: descriptor.current,
-    understoodKinds: [topicsKind, ...operatorListKinds],
+    understoodKinds: [topicsKind, traceKindNumber, ...operatorListKinds],
     // The sample is the heartbeat of this member. The program's readers run outside the engine's step.
     sample: () => {
       if (!ownMetrics.hasSources) return takeSample();
@@ -61,17 +62,27 @@ export async function startProgram(resources: MemberResources, options: ProgramO
     onEvent: (event, now) => {
       reportFaults(event, now);
       joining.review();
+      traces.onEvent(event);
     },
   });
   const { members } = member;
   const subscriptions = new Subscriptions({ members, scheduler, onError });
   const joining = new Joining(member, scheduler);
   if (isReplica) member.driver.retireWithFarewell();
+  const sendRecord = (kind: number, payload: Uint8Array): void =>
+    member.driver.feed({ type: 'records-submitted', records: [{ kind, payload, isUrgent: true }] });
+  const traces = new TraceParticipant({
+    self: identity.nodeId,
+    clock,
+    scheduler,
+    random: resources.random,
+    memberCount: () => members.states().length,
+    publish: (step) => sendRecord(traceKindNumber, encodeTraceStep(step)),
+  });
   const ownTopics = new OwnTopics({
     clock,
     scheduler,
-    send: (payload) =>
-      member.driver.feed({ type: 'records-submitted', records: [{ kind: topicsKind, payload, isUrgent: true }] }),
+    send: (payload) => sendRecord(topicsKind, payload),
   });
   const saveLists = await followOperatorLists({ ...resources, scheduler, operatorKeys, member, members });
   await member.start().catch((error: unknown) => {

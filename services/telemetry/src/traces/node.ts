@@ -7,17 +7,17 @@
  *
  *     nas signs;  pi +48 ms from nas;  office +139 ms from pi
  *
- * In a large network, only a sample reports (sample.ts). A node marks and reports at most once in half an interval, so a
- * member that sends many requests causes little more traffic than an open web UI does.
+ * Programs on the library sign and report too, so the network layer has that part (`TraceParticipant`). In a large network,
+ * only a sample of the members reports.
  */
 import { compareNames, type TraceResponse } from '@starling/contract';
-import type { EngineEvent, NodeId } from '@starling/gossip';
+import { type NodeId, tracePrefixOf, type TraceStep } from '@starling/gossip';
+import { isReporter, maxReporters, traceIntervalMs, TraceParticipant } from '@starling/network/traces';
 import { readBoolean, setting, type ValidSettingValues } from '@starling/runtime';
 import type { Feature, FeatureContext } from '../feature/feature.js';
 import type { Needs } from '../feature/needs.js';
 import { findNode } from '../members/find-node.js';
-import { prefixOf, traceKind, traceNumbers, type TraceStep } from './record.js';
-import { isReporter, maxReporters, traceIntervalMs } from './sample.js';
+import { traceKind } from './record.js';
 
 const settings = {
   traces: setting(
@@ -30,15 +30,9 @@ const settings = {
 
 type OwnNeeds = Needs<'nodesWithout'>;
 type Context = FeatureContext<ValidSettingValues<typeof settings>> & OwnNeeds;
-type MergedBundle = Extract<EngineEvent, { type: 'bundle-merged' }>;
 
-/** A mark waits for the request to pass, and a report for the mark, so that neither delays the measured record. */
-const markDelayMs = 100;
-const reportDelayMs = 400;
 /** A request without a mark is given up after this time, and so is a missing report. */
 const deadlineMs = 4_000;
-/** An older step belongs to a trace that is over. */
-const maxStepAgeMs = 10_000;
 
 interface Trace {
   readonly number: number;
@@ -53,10 +47,18 @@ export const tracesFeature: Feature<typeof settings, OwnNeeds> = {
   settings,
   start: (context) => {
     const tracer = new Tracer(context);
+    const { self, network, clock, scheduler, random } = context;
+    const participant = new TraceParticipant({
+      self: self.id,
+      clock,
+      scheduler,
+      random,
+      memberCount: () => network.nodeCount(),
+      publish: (step) => context.publish(traceKind, step, { isUrgent: true }),
+      onStep: (origin, step) => (step.type === 'mark' ? tracer.onMark(origin, step) : tracer.onArrival(origin, step)),
+    });
     return {
-      onEvent: (event) => {
-        if (event.type === 'bundle-merged' && event.kinds.includes(traceKind.number)) tracer.onRecord(event);
-      },
+      ...(context.settings.traces && { onEvent: (event) => participant.onEvent(event) }),
       handlers: { getTrace: ({ query }) => tracer.watch(query.origin) },
     };
   },
@@ -70,8 +72,6 @@ class Tracer {
   readonly #earlyArrivals = new Map<NodeId, TraceStep>();
   #lastOrigin: NodeId | null = null;
   #requestedAtMs = Number.NEGATIVE_INFINITY;
-  #markedAtMs = Number.NEGATIVE_INFINITY;
-  #reportedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(context: Context) {
     this.#context = context;
@@ -97,7 +97,9 @@ class Tracer {
     if (own.traces && origin !== undefined && members.length > 1 && this.#nowMs >= beganAtMs + this.#intervalMs) {
       this.#lastOrigin = origin;
       this.#requestedAtMs = this.#nowMs;
-      this.#publish({ type: 'request', trace: 0, node: prefixOf(origin), ageMs: 0, hops: 0 });
+      const atMs = this.#context.clock.now().wallMs;
+      const request: TraceStep = { type: 'request', atMs, trace: 0, node: tracePrefixOf(origin), ageMs: 0, hops: 0 };
+      this.#context.publish(traceKind, request, { isUrgent: true });
     }
     const [newest] = this.#traces;
     const complete = this.#traces.find(
@@ -112,21 +114,7 @@ class Tracer {
     };
   }
 
-  onRecord({ origin, bundle, via, hops, ageMs, uncappedAgeMs = ageMs, path }: MergedBundle): void {
-    const { self, network, scheduler, random, settings: own } = this.#context;
-    const step = network.record(traceKind, origin);
-    const isFresh = step !== undefined && Math.abs(bundle.timeMs - step.atMs) < 1_000 && ageMs < maxStepAgeMs;
-    if (!own.traces || !isFresh || path === 'restored') return;
-    if (step.type === 'arrival') return this.#onArrival(origin, step);
-    if (step.type === 'request') {
-      if (step.node !== prefixOf(self.id) || this.#nowMs < this.#markedAtMs + this.#intervalMs / 2) return;
-      this.#markedAtMs = this.#nowMs;
-      const trace = Math.floor(random() * traceNumbers);
-      scheduler.after(markDelayMs, () => this.#publish({ type: 'mark', trace, node: '', ageMs: 0, hops: 0 }));
-      return;
-    }
-    if (this.#nowMs < this.#reportedAtMs + this.#intervalMs / 2) return;
-    this.#reportedAtMs = this.#nowMs;
+  onMark(origin: NodeId, step: TraceStep): void {
     const arrivals = new Map([...this.#earlyArrivals].filter(([, { trace }]) => trace === step.trace));
     this.#earlyArrivals.clear();
     const { wallMs } = this.#context.clock.now();
@@ -134,23 +122,16 @@ class Tracer {
       { number: step.trace, origin, seenAtMs: this.#nowMs, wallMs, arrivals },
       ...this.#traces.slice(0, 1),
     ];
-    if (via === null || !isReporter(self.id, step.trace, network.nodeCount())) return;
-    const arrival = { type: 'arrival', trace: step.trace, node: prefixOf(via), ageMs: uncappedAgeMs, hops } as const;
-    scheduler.after(reportDelayMs, () => this.#publish(arrival));
   }
 
-  #onArrival(reporter: NodeId, step: TraceStep): void {
+  onArrival(reporter: NodeId, step: TraceStep): void {
     const trace = this.#traces.find(({ number }) => number === step.trace);
     const arrivals = trace?.arrivals ?? this.#earlyArrivals;
     if (reporter !== trace?.origin && (arrivals.has(reporter) || arrivals.size < 4 * maxReporters))
       arrivals.set(reporter, step);
   }
 
-  #publish(step: Omit<TraceStep, 'atMs'>): void {
-    this.#context.publish(traceKind, { ...step, atMs: this.#context.clock.now().wallMs }, { isUrgent: true });
-  }
-
-  /** Returns the running nodes that know traces, which a program on the library does not, in the order of their turns. */
+  /** Returns the running members that know traces, which a program of 0.9.0 does not, in the order of their turns. */
   #members(): NodeId[] {
     const lacking = new Set(this.#context.nodesWithout(traceKind.number));
     const running = this.#context.network.statuses().filter(({ id, state }) => state === 'alive' && !lacking.has(id));
@@ -164,7 +145,7 @@ class Tracer {
 
   #describe(trace: Trace, members: readonly NodeId[]): NonNullable<TraceResponse['trace']> {
     const nodes = this.#context.network.statuses();
-    const idsByPrefix = new Map(nodes.map(({ id }) => [prefixOf(id), id]));
+    const idsByPrefix = new Map(nodes.map(({ id }) => [tracePrefixOf(id), id]));
     const arrivals = [...trace.arrivals].map(([node, step]) => ({
       node,
       via: idsByPrefix.get(step.node) ?? null,

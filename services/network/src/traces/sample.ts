@@ -1,6 +1,5 @@
 /** Limits the traffic of a trace, whatever the size of the network is. */
-import type { NodeId } from '@starling/gossip/format';
-import { traceNumbers } from './record.js';
+import { type NodeId, traceNumbers } from '@starling/gossip/format';
 
 /** In a larger network, about this many nodes report. */
 export const maxReporters = 50;

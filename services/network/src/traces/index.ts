@@ -1,0 +1,2 @@
+export { TraceParticipant } from './participant.js';
+export { isReporter, maxReporters, traceIntervalMs } from './sample.js';
