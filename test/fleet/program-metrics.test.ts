@@ -91,7 +91,7 @@ story(
 story(
   'Prometheus gets the series of a registry, and a rule follows its labelled series as they come and go',
   { machines: hosts(2), policy, warmUp: '1s' },
-  async ({ fleet, expectMessages }) => {
+  async ({ fleet, expectMessages, starling }) => {
     const registry = new Registry();
     const lengths = new Gauge({ name: 'queue_length', help: 'Jobs', labelNames: ['queue'], registers: [registry] });
     new Counter({ name: 'orders', help: 'Orders', registers: [registry] }).inc(7);
@@ -107,5 +107,26 @@ story(
     lengths.remove({ queue: 'print' });
     await expectMessages([/No longer measured/]);
     expect(await fleet.networkMetrics()).not.toContain('queue="print"');
+
+    const { id } = fleet.machine('shop').node.key;
+    const linesOf = async (query: Record<string, string>): Promise<unknown[]> => {
+      const { lines } = await fleet.api('getSeries', { query: { metric: 'queue_length', ...query } });
+      return lines.map(({ name, node, values }) => [name, node, values.findLast((value) => value !== null)]);
+    };
+    expect(await linesOf({ filter: 'queue=mail' })).toEqual([['shop', id, 0.25]]);
+    expect(await linesOf({ node: id, by: 'queue' })).toEqual([
+      ['print', undefined, 150],
+      ['mail', undefined, 0.25],
+    ]);
+    expect(await linesOf({ node: 'host-1,host-2' })).toEqual([]);
+    expect((await starling('history', 'shop')).output).toContain('mail');
+
+    await fleet.api('getTrace', { query: { origin: 'host-1' } });
+    await fleet.run('6s');
+    const ofHost = await fleet.api('getTrace', { query: { origin: 'shop' } });
+    expect(ofHost.trace?.arrivals.map(({ node }) => node)).toContain(id);
+    await fleet.run('3s');
+    const ofShop = await fleet.api('getTrace', { query: { origin: 'shop' } });
+    expect(ofShop.trace).toMatchObject({ origin: id, arrivals: [{}, {}], unreported: [] });
   },
 );

@@ -183,7 +183,7 @@ const table = {
   },
   'embedding-program': {
     class: 'obstacle',
-    text: 'the member is a program that embeds the network, and measures nothing',
+    text: 'the member is a program that embeds the network, and does not measure its machine',
     remedy: "If the program's machine has no node of its own, install Starling there (docs/start/hosts.md).",
   },
   'no-receiver': {

@@ -2,6 +2,7 @@
 import {
   type HistoryResponse,
   type HistorySeries,
+  isProgram,
   mainMetrics,
   type MetricInfo,
   ProblemError,
@@ -35,7 +36,12 @@ type HistoryHandlers = {
 
 export function historyHandlers(view: NetworkReader, clock: { now(): Now }): HistoryHandlers {
   return {
-    getNodeHistory: ({ params: { id }, query }) => historyOf(view, query, clock.now().wallMs, findId(view, id)),
+    getNodeHistory: ({ params, query }) => {
+      const id = findId(view, params.id);
+      // A program has none of the main metrics, so its history has all its own metrics by default.
+      const hasOwnMetrics = isProgram(view.node(id) ?? {}) && Object.keys(view.metrics([id])).length > 0;
+      return historyOf(view, hasOwnMetrics ? { ...query, metric: query.metric ?? '*' } : query, clock.now().wallMs, id);
+    },
     getHistory: ({ query }) => historyOf(view, query, clock.now().wallMs),
   };
 }

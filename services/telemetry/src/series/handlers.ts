@@ -1,12 +1,14 @@
 /** Serves the routes of the series: asks the machines, adds their answers up, and names the machines that are missing. */
 import {
+  decodeLineLabels,
   eachSeries,
+  type NodeStatus,
   type RouteHandlers,
   type SeriesLine,
   type SeriesMachines,
   type SeriesResponse,
 } from '@starling/contract';
-import { limits, type NodeId, protocolCapabilities } from '@starling/gossip';
+import { isProgram, limits, type NodeId, protocolCapabilities } from '@starling/gossip';
 import { forEachInSlices } from '@starling/runtime';
 import type { FeatureContext } from '../feature/feature.js';
 import type { Needs } from '../feature/needs.js';
@@ -24,9 +26,11 @@ import {
   type ValuesAnswer,
   type ValuesQuestion,
 } from './payloads.js';
+import { mayBeOfProgram, withProgramFilter } from './programs.js';
 import type { RemovedMachine } from './removed-machines.js';
 import { type HistorySources, networkTimeMs, replicatedAnswerOf } from './replicated-series.js';
 import { readListQuery, readValuesQuery, type ValuesQuery } from './request.js';
+import { programLabel } from './series.js';
 import { decodeValue, encodeValue } from './value-code.js';
 
 export interface HandlerOptions extends HistorySources, Needs<'nodesWithout'> {
@@ -39,6 +43,9 @@ export interface HandlerOptions extends HistorySources, Needs<'nodesWithout'> {
 /** Both rounds, with their waits for a turn, stay below the five seconds for which a gateway waits. */
 const timeoutsMs = { first: 2_800, second: 1_400, both: 4_600 } as const;
 
+/** Tells the line of a program from the line of a machine, whose key is an id. */
+const programKeyPrefix = 'program ';
+
 interface Collected<Answer> {
   readonly answers: Map<NodeId, Answer>;
   readonly missing: { readonly id: NodeId; readonly reason: string }[];
@@ -49,7 +56,8 @@ export function seriesHandlers(options: HandlerOptions): Pick<RouteHandlers, 'li
   const audienceFor = (names: string | undefined): Audience =>
     audienceOf(network.statuses(), names, self, nodesWithout(protocolCapabilities.asks));
   return {
-    listSeries: async ({ query, reader }) => {
+    listSeries: async ({ query: given, reader }) => {
+      const query = withProgramFilter(given, network.statuses());
       const audience = audienceFor(query.node);
       const question = readListQuery(query, audience.asked.length);
       const collected = collect(
@@ -60,7 +68,10 @@ export function seriesHandlers(options: HandlerOptions): Pick<RouteHandlers, 'li
       const machines = machinesOf(audience, collected, new Set());
       return { asOf: network.asOf(), ...mergeListings([...collected.answers.values()]), machines };
     },
-    getSeries: async ({ query, reader }) => chartOf(options, audienceFor(query.node), query, reader),
+    getSeries: async ({ query: given, reader }) => {
+      const query = withProgramFilter(given, network.statuses());
+      return chartOf(options, audienceFor(query.node), query, reader);
+    },
   };
 }
 
@@ -105,7 +116,11 @@ async function chartOf(
   const { clock, network, asker } = options;
   const { by = 'machine' } = query;
   const nowMs = networkTimeMs(clock);
-  const { question, limit } = readValuesQuery(query, audience.asked.length, nowMs);
+  const programs = network.statuses().filter(isProgram);
+  // Each machine then answers with a nameless line for itself, and with a line for each program.
+  const separatesPrograms = by === 'machine' && programs.length > 0 && mayBeOfProgram(query);
+  const asked = separatesPrograms ? { ...query, by: `label:${programLabel}` } : query;
+  const { question, limit } = readValuesQuery(asked, audience.asked.length, nowMs);
   const unable = audience.unable.filter(({ id }) => audience.goneSinceMs(id) > question.range.fromMs);
   const endsAtMs = clock.now().monotonicMs + timeoutsMs.both;
   const payloads = await asker.ask(audience.asked, question, { reader, timeoutMs: timeoutsMs.first });
@@ -140,7 +155,13 @@ async function chartOf(
   const leftMs = Math.max(0, endsAtMs - clock.now().monotonicMs);
   const secondRound = { reader, timeoutMs: timeoutsMs.second, deadlineMs: leftMs };
   // A line of one series has all its values from one machine, so no part of it can hide elsewhere.
-  const second = await askForHiddenLines(asker, answers, question, by === eachSeries ? [] : chosen, secondRound);
+  const second = await askForHiddenLines(
+    asker,
+    answers,
+    question,
+    by === eachSeries || by === 'machine' ? [] : chosen,
+    secondRound,
+  );
   for (const [id, answer] of second.answers) answers.set(id, answer);
   // The first answer of a machine that does not answer again has the right total, but may count a line in the rest.
   for (const { id } of second.missing) markIncomplete(collected, id, 'partial');
@@ -162,7 +183,7 @@ async function chartOf(
     from: new Date(question.range.fromMs).toISOString(),
     stepSeconds: question.range.stepMs / 1_000,
     lines: lines.map(({ name, series, values }): SeriesLine => ({
-      ...(by === 'machine' ? { name: audience.nameOf(name), node: name } : { name }),
+      ...(by === 'machine' ? memberOfLine(name, audience, programs) : { name }),
       series,
       values: toJson(values),
     })),
@@ -174,8 +195,21 @@ async function chartOf(
 
 /** Lines with the same key add up. */
 function lineKeyOf(by: string, id: NodeId, name: string, { nameOf }: Audience): string {
-  if (by === eachSeries) return name === '' ? nameOf(id) : `${nameOf(id)}: ${name}`;
-  return by === 'machine' ? id : name;
+  if (by === 'machine') return name === '' ? id : programKeyPrefix + name;
+  if (by !== eachSeries || decodeLineLabels(name).includes(programLabel)) return name;
+  return name === '' ? nameOf(id) : `${nameOf(id)}: ${name}`;
+}
+
+/** A program that is no longer listed has only a name. */
+function memberOfLine(
+  key: string,
+  { nameOf }: Audience,
+  programs: readonly NodeStatus[],
+): Pick<SeriesLine, 'name' | 'node'> {
+  if (!key.startsWith(programKeyPrefix)) return { name: nameOf(key), node: key };
+  const name = key.slice(programKeyPrefix.length);
+  const node = programs.find((program) => program.name === name)?.id;
+  return { name, ...(node !== undefined && { node }) };
 }
 
 /** A machine that is filled in also counts as lacking, because the replicated history has only a few of its series. */

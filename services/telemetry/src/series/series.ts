@@ -3,6 +3,9 @@ import type { MetricDefinition } from '@starling/gossip';
 
 export type SeriesMetric = Pick<MetricDefinition, 'name' | 'attributes' | 'unit' | 'type'>;
 
+/** Marks the series that a node stores for a program on the library, and has the program's name (programs.ts). */
+export const programLabel = 'starling.program';
+
 export interface SeriesReading {
   /**
    * The attributes are the labels, such as `service`, `site` or `job`. Every member can read them. Name what lasts: a

@@ -97,6 +97,7 @@ export const conditionsFeature: Provider<typeof settings, OwnNeeds, Needs<'rule'
         conditions.onReadings(readings, series, isComplete, gatewayValidity());
         programs.review();
       },
+      series: () => programs.series(),
       onEvent: (event, now) => programs.onEvent(event, now),
       explainCondition: (_rule, { name }) => {
         if (name === certificateMetric.name)

@@ -1,7 +1,7 @@
 /** Lets the rules evaluate the series that features hand to the recorder, such as the memory of a service. */
 import type { MetricDefinition } from '@starling/gossip';
 import type { Reading } from '@starling/telemetry/feature/feature';
-import type { SeriesMetric, SeriesReading } from '@starling/telemetry/series/series';
+import { programLabel, type SeriesMetric, type SeriesReading } from '@starling/telemetry/series/series';
 import type { Rules } from './rules.js';
 
 export const recordedSources: readonly string[] = ['recorded series'];
@@ -10,11 +10,14 @@ const reason = 'the value is unknown at present';
 /** The id of a series is cached by its definition, so each series keeps one definition. */
 const definitions = new WeakMap<SeriesMetric, MetricDefinition>();
 
-/** Returns the series whose metric a rule names. Without such a rule, a series costs the rules nothing. */
+/**
+ * Returns the series whose metric a rule names. Without such a rule, a series costs the rules nothing. The series of a
+ * program are left out, because their conditions belong to the program.
+ */
 export function recordedReadings(series: readonly SeriesReading[], rules: Rules): Reading[] {
   const named = new Set(Object.values(rules).map(({ metric }) => metric));
   return series
-    .filter(({ metric }) => named.has(metric.name))
+    .filter(({ metric }) => named.has(metric.name) && !Object.hasOwn(metric.attributes, programLabel))
     .map(({ metric, value, replica }) => ({
       metric: definitionOf(metric),
       value,

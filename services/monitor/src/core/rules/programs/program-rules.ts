@@ -16,6 +16,7 @@ import type { Reading } from '@starling/telemetry/feature/feature';
 import { decodeStored, type State, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { isPresent } from '@starling/telemetry/members/find-node';
 import { encodeWithin } from '@starling/telemetry/records/shrinking';
+import { programLabel, type SeriesReading } from '@starling/telemetry/series/series';
 import type { FeatureContext } from '../../feature/feature.js';
 import type { Needs } from '../../feature/needs.js';
 import { type Adoption, adoptionsOf, closestNode, outranks } from './adoptions.js';
@@ -79,6 +80,20 @@ export class ProgramRules {
     const hasReleased = this.#release(programs, adoptions);
     const hasAdopted = this.#adopt(nodes, programs, adoptions);
     if (hasReleased || hasAdopted) this.#publish(true);
+  }
+
+  /** Returns the series of the adopted programs for this node's store, which keeps their past. */
+  series(): SeriesReading[] {
+    const { network } = this.#context;
+    const members = this.#adopted.size === 0 ? [] : network.statuses();
+    return members.flatMap(({ id, name, state }) => {
+      const program = state === 'alive' && this.#adopted.has(programKeyOf(id)) ? network.node(id) : null;
+      return (program === null ? [] : readingsOf(program, network)).map(({ metric, value }) => ({
+        metric: { ...metric, attributes: { ...metric.attributes, [programLabel]: name } },
+        value,
+        source: 'programs',
+      }));
+    });
   }
 
   #release(programs: readonly NodeStatus[], adoptions: ReadonlyMap<NodeId, Adoption>): boolean {
@@ -146,7 +161,7 @@ export class ProgramRules {
 }
 
 /** Returns the series of a program's newest sample. */
-export function readingsOf(
+function readingsOf(
   { id, values }: Pick<NodeSummary, 'id' | 'values'>,
   network: Pick<Context['network'], 'metrics'>,
 ): Reading[] {
