@@ -229,7 +229,7 @@ export const stages = [
     name: 'demo',
     isInGate: true,
     hangMinutes: 20,
-    tools: ['chromium'],
+    tools: ['chromium', 'node-24'],
     steps: [{ files: [`${packages}/readme.test.ts`, `${packages}/install.test.ts`, `${packages}/components.test.ts`] }],
   },
   {
