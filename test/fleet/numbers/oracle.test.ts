@@ -21,13 +21,21 @@ it.each(isThorough ? Array.from({ length: 20 }, (_, i) => i + 1) : [4])('every d
   expect(judge(storyOf(seed), await play(storyOf(seed)))).toEqual([]);
 });
 
-it('the judge finds a fault at each door if the true values are a hundred times larger', () => {
+it('the judge finds a fault in each chart, page and rule if the true values are a hundred times larger', () => {
   const series = story.series.map((one) => ({
     ...one,
     pieces: one.pieces.map((piece) => ({ ...piece, value: 100 * piece.value })),
   }));
   const doors = new Set(judge({ ...story, series }, transcript).map((fault) => fault.split(' ')[0]));
-  expect([...doors].sort()).toEqual(['/metrics/network:', '/metrics:', 'chart', 'history', 'preview', 'rule']);
+  expect([...doors].sort()).toEqual(['/metrics/network:', '/metrics:', 'chart', 'history', 'rule']);
+});
+
+it('the judge finds a preview that fires before the story', () => {
+  const lines = [{ fromMs: transcript.startMs - 3_600_000, stepMs: 60_000, values: [1e9] }];
+  const previews = transcript.previews.map((shown) => ({ ...shown, answer: { ...shown.answer, lines } }));
+  expect(judge(story, { ...transcript, previews })).toContainEqual(
+    expect.stringMatching(/^preview .* without a cause/),
+  );
 });
 
 it('the judge finds a zero in the place of an absent value in a CSV file', () => {
