@@ -1,7 +1,10 @@
 /** What the node needs of the network. Other programs use the smaller door in library/. */
 export * from './certificates/certificate-source.js';
 export { clusterTagOf, makeCredential, verifyCredential } from './certificates/credential.js';
+export { submitRequest } from './certificates/request/submission.js';
+export { openRequestSource, type RequestSourceOptions } from './certificates/request-source.js';
 export type { RevocationFilter } from './certificates/revoked.js';
+export { certificateFile } from './certificates/saved-certificate.js';
 export { type Clock, createRandom, systemClock, systemScheduler, timerDelays } from './clock.js';
 export { exitCodes, StartError, withListenErrors } from './errors.js';
 export { type Identity, openIdentity } from './identity/identity.js';

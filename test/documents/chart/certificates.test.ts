@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { manifestOf } from '../../../services/node/src/certificates/request/submission.js';
+import { manifestOf } from '../../../services/network/src/certificates/request/submission.js';
 import {
   valueAt,
   chart,

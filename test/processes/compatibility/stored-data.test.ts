@@ -18,7 +18,7 @@ import type {
 import { afterAll, beforeAll, describe, expect, it, onTestFailed, onTestFinished, vi } from 'vitest';
 import { HostFolder } from '../../../services/cli/src/hosts/host-folder.js';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
-import { certificateFile, readSavedCertificate } from '../../../services/node/src/certificates/saved-certificate.js';
+import { certificateFile, readSavedCertificate } from '../../../services/network/src/certificates/saved-certificate.js';
 import { StateFile } from '../../../services/network/src/storage/state-file.js';
 import { runsEverything } from '../../support/repetitions.js';
 import { ProcessNetwork } from '../integration/node-process.js';

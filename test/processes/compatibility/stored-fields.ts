@@ -10,7 +10,7 @@ import type { SavedConditions } from '../../../services/monitor/src/core/rules/c
 import type { StoredState } from '../../../services/monitor/src/alerting/notifications/stored-state.js';
 import type { RunLog } from '../../../services/monitor/src/members/restarts/run-log.js';
 import type { Revocation } from '../../../services/telemetry/src/members/revocations/record.js';
-import type { SavedCertificate } from '../../../services/node/src/certificates/saved-certificate.js';
+import type { SavedCertificate } from '../../../services/network/src/certificates/saved-certificate.js';
 import type { SavedMemory } from '../../../services/network/src/members/network-memory.js';
 
 /** The names of all fields of a type at any depth, including optional fields. The keys of a dictionary are data, not fields. */

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { NodesResponse, SelfResponse, SeriesResponse } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
-import type { saveCertificate } from '../../../services/node/src/certificates/saved-certificate.js';
+import type { saveCertificate } from '../../../services/network/src/certificates/saved-certificate.js';
 import { recordHour } from './data-directory.js';
 import { deadlineMs } from './programs.js';
 import { type Programs, released, releaseFolder } from './released-build.js';

@@ -1,6 +1,6 @@
 /** Finds out whether cert-manager keeps another pod from starting. A pod without a certificate cannot say so by gossip. */
-import { certificateRequests } from '@starling/telemetry/kubernetes/certificate-requests';
-import { type KubernetesClient, toApiServerError } from '@starling/telemetry/kubernetes/client';
+import { certificateRequests } from '@starling/network/kubernetes/certificate-requests';
+import { type KubernetesClient, toApiServerError } from '@starling/network/kubernetes/client';
 
 /** The label that a node gives to its CertificateRequests. */
 const podLabel = 'starling-pod-uid';

@@ -2,7 +2,7 @@ import type { V1Pod } from '@kubernetes/client-node';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.js';
 import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
-import { openClient } from '@starling/telemetry/kubernetes/client';
+import { openClient } from '@starling/network/kubernetes/client';
 import { evictionOf, machineOf, openCluster, podOf } from './cluster.js';
 import { volumeClaims } from '@starling/telemetry/kubernetes/volume-claims';
 

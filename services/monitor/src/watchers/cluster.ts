@@ -10,9 +10,9 @@ import type {
   ClusterWatch,
 } from '../platform/kubernetes/cluster.js';
 import { withoutAddresses } from '../platform/foreign-text.js';
-import type { ApiServerError } from '@starling/telemetry/kubernetes/api-server-error';
+import type { ApiServerError } from '@starling/network/kubernetes/api-server-error';
 import { awaitsCertManager } from './cert-manager-check.js';
-import { type KubernetesClient, throwApiServerError } from '@starling/telemetry/kubernetes/client';
+import { type KubernetesClient, throwApiServerError } from '@starling/network/kubernetes/client';
 import { watchCollection } from './collection.js';
 import { Informer, type InformerOptions } from '@starling/telemetry/kubernetes/informer';
 import { endpointOf, watchOwnPods } from './own-pods.js';

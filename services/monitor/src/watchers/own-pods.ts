@@ -2,7 +2,7 @@
 import type { V1Pod } from '@kubernetes/client-node';
 import { metricsLabelsOf } from '@starling/telemetry/machine/metrics-labels';
 import type { OwnPod, OwnPodWatch, PodEndpoint } from '../platform/kubernetes/cluster.js';
-import type { KubernetesClient } from '@starling/telemetry/kubernetes/client';
+import type { KubernetesClient } from '@starling/network/kubernetes/client';
 import { watchCollection, type WatchOptions } from './collection.js';
 import { nameOf } from './pods.js';
 

@@ -3,8 +3,8 @@
  * role without the right gets status 403 also for a kind that does not exist.
  */
 import type { V1APIGroupList, V1APIResourceList } from '@kubernetes/client-node';
-import { ApiServerError } from '@starling/telemetry/kubernetes/api-server-error';
-import type { KubernetesClient } from '@starling/telemetry/kubernetes/client';
+import { ApiServerError } from '@starling/network/kubernetes/api-server-error';
+import type { KubernetesClient } from '@starling/network/kubernetes/client';
 import { traefikGroups } from './ingress-routes.js';
 import { requestObject, requestPage } from '@starling/telemetry/kubernetes/watch-request';
 

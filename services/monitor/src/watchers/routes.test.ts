@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.js';
 import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
-import { openClient } from '@starling/telemetry/kubernetes/client';
+import { openClient } from '@starling/network/kubernetes/client';
 import { watchRoutes } from './routes.js';
 
 it('the snapshot follows the Ingresses, and stays the same object until they change', async () => {

@@ -26,7 +26,7 @@ import type {
   UnreadKind,
 } from '../platform/kubernetes/routes.js';
 import { entranceLabel } from '../records/entrances/declaration.js';
-import type { KubernetesClient } from '@starling/telemetry/kubernetes/client';
+import type { KubernetesClient } from '@starling/network/kubernetes/client';
 import { type Collection, watchCollection, type WatchOptions } from './collection.js';
 import { counterNamesOfHttpRoute, counterNamesOfIngress } from './counter-names.js';
 import { contentOfIngressRoute, type IngressRoute, traefikGroups } from './ingress-routes.js';

@@ -2,7 +2,7 @@ import type { WorkloadSnapshot, WorkloadWatch } from '../platform/kubernetes/clu
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.js';
 import { type ApiObject, FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
-import { openClient } from '@starling/telemetry/kubernetes/client';
+import { openClient } from '@starling/network/kubernetes/client';
 import { watchWorkloads } from './workloads.js';
 
 let api: FakeKubernetesApi;

@@ -1,7 +1,7 @@
 /** Watches all EndpointSlices, and tells from them which pods are behind each Service. No address is kept. */
 import type { V1EndpointSlice } from '@kubernetes/client-node';
 import type { ClusterService, WorkloadWatch } from '../platform/kubernetes/cluster.js';
-import type { KubernetesClient } from '@starling/telemetry/kubernetes/client';
+import type { KubernetesClient } from '@starling/network/kubernetes/client';
 import { watchCollection, type WatchOptions } from './collection.js';
 
 interface Slice extends Omit<ClusterService, 'exists'> {

@@ -5,7 +5,7 @@
 import type { ApiServerProbe } from '../platform/kubernetes/api-server.js';
 import type { Cluster } from '../platform/kubernetes/cluster.js';
 import { apiServerProbe } from './api-server-probe.js';
-import type { KubernetesClient } from '@starling/telemetry/kubernetes/client';
+import type { KubernetesClient } from '@starling/network/kubernetes/client';
 import { type DaemonSetOptions, openCluster } from './cluster.js';
 
 export interface Watchers {

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.js';
 import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
 import { recorded } from '../../../../test/support/recorded-cluster.js';
-import { openClient } from '@starling/telemetry/kubernetes/client';
+import { openClient } from '@starling/network/kubernetes/client';
 import { podStateOf } from './pods.js';
 import { warningOf, watchWorkloads } from './workloads.js';
 

@@ -20,8 +20,8 @@ import type {
   WorkloadWatch,
 } from '../platform/kubernetes/cluster.js';
 import type { Obstacle } from '../platform/kubernetes/pods.js';
-import type { ApiServerError } from '@starling/telemetry/kubernetes/api-server-error';
-import { type KubernetesClient, throwApiServerError } from '@starling/telemetry/kubernetes/client';
+import type { ApiServerError } from '@starling/network/kubernetes/api-server-error';
+import { type KubernetesClient, throwApiServerError } from '@starling/network/kubernetes/client';
 import { type Collection, watchCollection, type WatchOptions } from './collection.js';
 import { secondRunAfter } from './cron-schedule.js';
 import { declarationOfWorkload, declaredConfigMap, declaredIngress, declaredService } from './declarations.js';

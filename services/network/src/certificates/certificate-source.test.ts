@@ -13,7 +13,7 @@ import {
 } from '../../../../test/support/authority.js';
 import { clusterTagOf, verifyCredential } from './credential.js';
 import { type CertificateSource, openFilesSource, type SourceOptions } from './certificate-source.js';
-import { makeSigningRequest } from '../../../node/src/certificates/request/request.js';
+import { makeSigningRequest } from './request/request.js';
 import { loadQuicCertificateCheck } from '../transport/quic-transport.js';
 
 const cluster = 'starling';

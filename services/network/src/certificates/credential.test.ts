@@ -13,7 +13,7 @@ import {
   withMirroredSignature,
 } from '../../../../test/support/authority.js';
 import { clusterTagOf, makeCredential, verifyCredential } from './credential.js';
-import { makeSigningRequest } from '../../../node/src/certificates/request/request.js';
+import { makeSigningRequest } from './request/request.js';
 
 const cluster = 'starling';
 const clusterTag = clusterTagOf(cluster);

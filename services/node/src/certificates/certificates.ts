@@ -1,11 +1,16 @@
 /** What compose.ts needs of certificates/. */
 import { CertificateError } from '@starling/runtime/certificates';
-import { type CertificateSource, openFilesSource, type SourceOptions, StartError } from '@starling/network';
+import {
+  type CertificateSource,
+  openFilesSource,
+  openRequestSource,
+  type RequestSourceOptions,
+  type SourceOptions,
+  StartError,
+} from '@starling/network';
 import type { Settings } from '../own-settings.js';
-import { openRequestSource, type RequestSourceOptions } from './request-source.js';
 
-export { certificateFile } from './saved-certificate.js';
-export { submitRequest } from './request/submission.js';
+export { certificateFile, submitRequest } from '@starling/network';
 
 /** Opens the source that the settings name. @throws StartError */
 export async function openCertificateSource(

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.js';
 import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
-import { openClient } from '@starling/telemetry/kubernetes/client';
+import { openClient } from '@starling/network/kubernetes/client';
 import { connectToKubernetes, type Kubernetes } from './kubernetes.js';
 
 const slices = '/apis/discovery.k8s.io/v1/namespaces/demo/endpointslices';

@@ -2,8 +2,8 @@
 import type { Address, Now, Random } from '@starling/gossip';
 import { AbsenceTracker, type PodAbsence, podFacts, statefulSetFacts } from './absence-reason.js';
 import { anchorReplacer } from './anchor.js';
-import { certificateRequests } from '@starling/telemetry/kubernetes/certificate-requests';
-import { type KubernetesClient, openClient } from '@starling/telemetry/kubernetes/client';
+import { certificateRequests } from '@starling/network/kubernetes/certificate-requests';
+import { type KubernetesClient, openClient } from '@starling/network/kubernetes/client';
 import { addressesOfSlice, addressesOfSlices } from './endpoint-slices.js';
 import { Informer, type InformerLimits } from '@starling/telemetry/kubernetes/informer';
 import { type LabelOptions, readMachineLabelsPatiently } from '@starling/telemetry/kubernetes/machine-labels';

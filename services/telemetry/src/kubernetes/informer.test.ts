@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createTestAuthority } from '../../../../test/support/authority.js';
 import { eventually } from '../../../../test/support/eventually.js';
 import { type ApiObject, FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
-import { openClient } from './client.js';
+import { openClient } from '@starling/network/kubernetes/client';
 import { backoffMs, Informer, type InformerLimits } from './informer.js';
 
 const path = '/api/v1/namespaces/demo/pods';

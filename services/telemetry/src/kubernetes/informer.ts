@@ -11,8 +11,8 @@ import {
   type Watch,
 } from '@kubernetes/client-node';
 import type { Random } from '@starling/gossip';
-import { ApiServerError } from './api-server-error.js';
-import { type KubernetesClient, toApiServerError } from './client.js';
+import { ApiServerError } from '@starling/network/kubernetes/api-server-error';
+import { type KubernetesClient, toApiServerError } from '@starling/network/kubernetes/client';
 import { requestPage, requestWatch } from './watch-request.js';
 
 export interface InformerOptions<Source extends KubernetesObject, T> {

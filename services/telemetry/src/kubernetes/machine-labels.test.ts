@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
-import { openClient } from './client.js';
+import { openClient } from '@starling/network/kubernetes/client';
 import { readMachineLabels, readMachineLabelsPatiently } from './machine-labels.js';
 
 it('reads zone and pool of a machine, whichever provider runs the cluster', async () => {

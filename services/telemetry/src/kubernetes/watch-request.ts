@@ -7,8 +7,8 @@ import https from 'node:https';
 import { createInterface } from 'node:readline';
 import { json } from 'node:stream/consumers';
 import type { KubeConfig, KubernetesListObject, KubernetesObject } from '@kubernetes/client-node';
-import { ApiServerError } from './api-server-error.js';
-import { retryAfterMsOf } from './client.js';
+import { ApiServerError } from '@starling/network/kubernetes/api-server-error';
+import { retryAfterMsOf } from '@starling/network/kubernetes/client';
 
 export interface WatchRequest {
   readonly path: string;

@@ -9,7 +9,7 @@ import {
   KubernetesObjectApi,
   ServerConfiguration,
 } from '@kubernetes/client-node';
-import { parseJson } from '@starling/contract';
+import { parseJson } from '@starling/runtime/basics';
 import { ApiServerError } from './api-server-error.js';
 
 export interface KubernetesClient {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ApiServerError } from '@starling/telemetry/kubernetes/api-server-error';
+import { ApiServerError } from '../../kubernetes/api-server-error.js';
 import {
   submitRequest,
   type SigningJob,

@@ -56,7 +56,7 @@ describe('checkIssuedChain rejects', () => {
   const changed: readonly (readonly [string, LeafOptions, string])[] = [
     ['another URI', { uris: ['spiffe://starling/leaf/demo.starling-1'] }, 'demo.starling-1; expected'],
     ['a second URI', { uris: [uri, 'spiffe://starling/shared'] }, 'not the only one'],
-    ['a URI that contains the text of the requested one', { uris: [`https://x, URI:${uri}`] }, 'its URI is missing'],
+    ['a URI that contains the text of the requested one', { uris: [`https://x, URI:${uri}`] }, 'is https://x'],
     ['no URI', { uris: [] }, 'its URI is missing'],
   ];
   it.each(changed)('%s', async (_, changes, reason) => {

@@ -3,7 +3,7 @@
  * may have to approve it. The Kubernetes API is injected. A request that ended is never retried under the same name.
  */
 import type { Random, Result } from '@starling/gossip';
-import { ApiServerError } from '@starling/telemetry/kubernetes/api-server-error';
+import { ApiServerError } from '../../kubernetes/api-server-error.js';
 
 export interface SigningJob {
   readonly pod: string;

@@ -3,8 +3,7 @@
  * here and never leaves this machine.
  */
 import { KeyObject, randomBytes, type X509Certificate } from 'node:crypto';
-import { soleUriOf } from '@starling/contract';
-import { formatSpiffeId, limits, type Result } from '@starling/gossip/format';
+import { decodeCertificate, formatSpiffeId, limits, type Result } from '@starling/gossip/format';
 import {
   CertificateError,
   type Certificates,
@@ -14,6 +13,7 @@ import {
   type TrustedRoots,
   usableChainsOf,
 } from '@starling/runtime/certificates';
+import { loadX509 } from '../issuance.js';
 import type { SigningFailure, SigningJob, SigningResult } from './submission.js';
 
 export interface RequestOptions extends Pick<SigningJob, 'namespace' | 'pod' | 'podUid' | 'issuer'> {
@@ -74,9 +74,7 @@ export async function makeSigningRequest(
   uri: string,
   commonName: string | null = null,
 ): Promise<{ readonly keyPem: string; readonly signingRequestPem: string }> {
-  // Loaded on demand: it takes 20 MiB, which a node with certificates from files does not need.
-  await import('reflect-metadata');
-  const x509 = await import('@peculiar/x509');
+  const x509 = await loadX509();
   const keys = await crypto.subtle.generateKey(keyAlgorithm, true, ['sign', 'verify']);
   const request = await x509.Pkcs10CertificateRequestGenerator.create({
     ...(commonName !== null && { name: [{ CN: [commonName] }] }),
@@ -105,7 +103,8 @@ export function checkIssuedChain(pem: string, uri: string, roots: TrustedRoots):
   if (leaf === undefined) return reject('it is not a PEM certificate');
   if (others.length >= limits.maxCertificates)
     return reject(`the chain has ${others.length + 1} certificates, more than ${limits.maxCertificates}`);
-  const found = soleUriOf(leaf);
+  const uris = decodeCertificate(leaf.raw)?.uris ?? [];
+  const found = uris.length === 1 ? uris[0] : null;
   if (found !== uri) return reject(`its URI is ${found ?? 'missing or not the only one'}; expected ${uri}`);
   const parse = ({ raw }: X509Certificate): OpenSslCertificate[] => [OpenSslCertificate.parse(raw) ?? []].flat();
   const [parsedLeaf] = parse(leaf);

@@ -1,5 +1,5 @@
 /** The last requested certificate and its key, so that a node can start while cert-manager or the API server is down. */
-import { parseJson } from '@starling/contract';
+import { parseJson } from '@starling/runtime/basics';
 import type { StoredFile, StoredFileOptions } from '@starling/runtime';
 import type { IssuedCertificate } from './request/request.js';
 

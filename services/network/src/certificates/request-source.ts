@@ -5,14 +5,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@starling/gossip';
 import { parseCertificates, readRoots, RecentRoots, TrustedRoots } from '@starling/runtime/certificates';
+import type { StoredFile } from '@starling/runtime';
 import {
   type CertificateSource,
   checkNodeCertificates,
   createCertificateSource,
   type NodeCertificates,
   type SourceOptions,
-} from '@starling/network';
-import type { StoredFile } from '@starling/runtime';
+} from './certificate-source.js';
 import {
   type IssuedCertificate,
   renewAtMs,
