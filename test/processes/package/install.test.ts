@@ -5,6 +5,7 @@ import type { NodesResponse } from '@starling/contract';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
 import { eventually } from '../../support/eventually.js';
+import { isInstalled } from '../../support/installed.mjs';
 import {
   emptyFolder,
   environment,
@@ -19,6 +20,7 @@ import {
   startDeadlineMs,
 } from './installed-package.js';
 import { expectTypes, expectWorkingExample } from './library-example.js';
+import { expectWorkingBundles, expectWorkingThreads, expectWorkingUnitTest } from './library-hosting.js';
 
 const manifestOf = (folder: string) =>
   JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8')) as {
@@ -58,6 +60,19 @@ describe('The tarball of npm pack', () => {
   it('runs the example of the library as printed, and has its types', async () => {
     const project = join(starling, '..', '..', '..');
     await Promise.all([expectWorkingExample(project), expectTypes(project)]);
+  });
+
+  it('runs the unit test of the library as printed', async () => {
+    await expectWorkingUnitTest(join(starling, '..', '..', '..'));
+  });
+
+  it('has a library that runs after esbuild has bundled it, as ESM and as CommonJS', async () => {
+    await expectWorkingBundles(join(starling, '..', '..', '..'));
+  });
+
+  // Node.js 20 survives the QUIC library in several threads, but Node.js 24 crashes.
+  it.skipIf(!isInstalled('node-24'))('has a library that uses TCP in worker threads, and says why', async () => {
+    await expectWorkingThreads(join(starling, '..', '..', '..'), 'node-24');
   });
 
   it('installs globally, and states its version', async () => {

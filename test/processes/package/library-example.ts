@@ -39,14 +39,20 @@ export async function expectWorkingExample(folder: string): Promise<void> {
 /** The compiler also checks the package's declarations, which therefore must not need any other package. */
 export async function expectTypes(folder: string): Promise<void> {
   const source = `
-    import { type Member, startNetwork } from 'starling-telemetry/network';
+    import { type Member, type Network, startNetwork, startTestNetwork } from 'starling-telemetry/network';
     const network = await startNetwork({ dir: 'host' });
     export const members: Member[] = network.members();
+    const [a, b] = await startTestNetwork(2, { onError: ({ message }) => message });
+    export const some: Network[] = await startTestNetwork(members.length);
+    a.onMember(({ state }, change) => state === 'alive' && change === 'added');
+    await Promise.all([a.joined, b.setLabels({ role: 'primary' })]);
+    b.metric('queue_length', { type: 'gauge' }, () => 1);
+    b.metricsFrom({ getMetricsAsArray: () => [] });
     // @ts-expect-error A value must be bytes.
     await network.publish('topic', 'text');`;
   writeFileSync(join(folder, 'typed.mts'), source);
   const compiler = join(root, 'node_modules', '@typescript', 'native', 'bin', 'tsc');
-  const flags = ['--noEmit', '--strict', '--module', 'nodenext', '--target', 'es2022'];
+  const flags = ['--noEmit', '--strict', '--noUncheckedIndexedAccess', '--module', 'nodenext', '--target', 'es2022'];
   const { stdout } = await run(folder, process.execPath, [compiler, ...flags, 'typed.mts']).catch((error) => error);
   expect(stdout).toBe('');
 }
