@@ -12,6 +12,7 @@ import { OwnDescriptor } from './own-descriptor.js';
 import { OwnMetrics } from './own-metrics.js';
 import { OwnTopics } from './own-topics.js';
 import { Subscriptions } from './subscriptions.js';
+import { watchUnansweredUdp } from './tcp-fallback.js';
 
 export interface ProgramOptions {
   /** The release of Starling. */
@@ -33,6 +34,11 @@ export async function startProgram(resources: MemberResources, options: ProgramO
   const { version, operatorKeys, isReplica, onError } = options;
   const scheduler = new TaskGroup(resources.scheduler, (error) => onError(error as Error));
   const reportFaults = watchNetworkFaults(clock.now(), onError);
+  const reportUnansweredUdp = watchUnansweredUdp({
+    tcpReasonOf: (connection) => member.driver.transport?.statistics(connection)?.tcpReason ?? null,
+    scheduler,
+    onError,
+  });
   const descriptor = new OwnDescriptor({
     name: settings.name,
     version,
@@ -61,6 +67,7 @@ export async function startProgram(resources: MemberResources, options: ProgramO
     },
     onEvent: (event, now) => {
       reportFaults(event, now);
+      reportUnansweredUdp(event);
       joining.review();
       traces.onEvent(event);
     },
