@@ -15,7 +15,7 @@ import { reportCheck } from '../../../services/monitor/src/traffic/checks/report
 import { type SavedVotes, votesFile } from '../../../services/monitor/src/traffic/checks/saved-votes.js';
 import { type FinderView, finderViewOf, runFinders } from '../../../services/monitor/src/core/findings/finder.js';
 import { validPolicy } from '../../../services/monitor/src/core/policy/policy.fixture.js';
-import { type PolicyInForce, ruleSetFor } from '../../../services/monitor/src/core/policy/policy.js';
+import { type PolicyInForce, applyPolicy } from '../../../services/monitor/src/core/policy/policy.js';
 import { policyStatusKind } from '../../../services/monitor/src/core/policy/record.js';
 import type { RecordKind } from '../../../services/telemetry/src/records/record-kind.js';
 import { publishingTo } from '../../../services/telemetry/src/records/record-publisher.fixture.js';
@@ -79,7 +79,7 @@ export class CheckSimulation {
 
   async apply(checks: object): Promise<void> {
     const policy = await validPolicy({ checks });
-    this.#policy = { ...policy, source: 'signed', ruleSet: ruleSetFor(policy, { name: '', labels: {} }) };
+    this.#policy = applyPolicy(policy, 'signed', { name: '', labels: {} });
   }
 
   boot(host: SimulatedHost, { runsChecks = true } = {}): void {

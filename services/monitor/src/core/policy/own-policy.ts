@@ -8,7 +8,7 @@ import type { FeatureContext } from '../feature/feature.js';
 import { zoneRulesDigestOf } from '../../platform/time-zones.js';
 import type { LastGoodFile } from './last-good-file.js';
 import { policyVersionOf } from './packing.js';
-import { hasContent, type Policy, type PolicyInForce, policySections, readPolicy, ruleSetFor } from './policy.js';
+import { applyPolicy, hasContent, type Policy, type PolicyInForce, policySections, readPolicy } from './policy.js';
 import { type Loss, type PolicyStatus, policyStatusKind } from './record.js';
 
 type Source = PolicyInForce['source'];
@@ -64,7 +64,7 @@ export class OwnPolicy {
     const { name } = this.#context.self;
     const labels = this.#context.self.labels();
     if (this.#inForce?.policy !== policy || this.#inForce.labels !== labels)
-      this.#inForce = { policy, labels, result: { ...policy, source, ruleSet: ruleSetFor(policy, { name, labels }) } };
+      this.#inForce = { policy, labels, result: applyPolicy(policy, source, { name, labels }) };
     return this.#inForce.result;
   }
 

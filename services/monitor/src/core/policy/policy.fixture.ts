@@ -1,5 +1,5 @@
 import type { Needs } from '../feature/needs.js';
-import { type Policy, type PolicyInForce, readPolicy, ruleSetFor } from './policy.js';
+import { applyPolicy, type Policy, readPolicy } from './policy.js';
 
 /** Parses a policy for a test, and throws if it is invalid. The policy may be given as text or as an object. */
 export async function validPolicy(content: string | object): Promise<Policy> {
@@ -11,6 +11,6 @@ export async function validPolicy(content: string | object): Promise<Policy> {
 /** Returns the needs `policy` and `rule` of a feature, as a node without labels gets them from this policy. */
 export async function needsOfPolicy(content: string | object): Promise<Needs<'policy' | 'rule'>> {
   const read = await validPolicy(content);
-  const policy: PolicyInForce = { ...read, source: 'file', ruleSet: ruleSetFor(read, { name: 'self', labels: {} }) };
+  const policy = applyPolicy(read, 'file', { name: 'self', labels: {} });
   return { policy: () => policy, rule: (name) => policy.ruleSet.rules[name] };
 }

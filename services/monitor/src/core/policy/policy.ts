@@ -57,6 +57,8 @@ export interface PolicyInForce extends Policy {
   readonly source: Exclude<PolicySource, 'none'>;
   /** The rules of this node: the default rules with the policy's matching overrides applied. */
   readonly ruleSet: RuleSet;
+  /** Returns the rules of another member, such as a program whose numbers this node evaluates. */
+  readonly ruleSetOf: (member: Pick<NodeStatus, 'name' | 'labels'>) => RuleSet;
 }
 
 /**
@@ -85,6 +87,15 @@ export async function readPolicy(text: string): Promise<Result<Policy>> {
 /** Returns true if any section of the policy has an item. */
 export function hasContent(policy: Policy): boolean {
   return sectionNames.some((name) => !isDeepStrictEqual(policy[name], policySections[name].empty));
+}
+
+/** Returns the policy as it applies to one node. */
+export function applyPolicy(
+  policy: Policy,
+  source: PolicyInForce['source'],
+  node: Pick<NodeStatus, 'name' | 'labels'>,
+): PolicyInForce {
+  return { ...policy, source, ruleSet: ruleSetFor(policy, node), ruleSetOf: (member) => ruleSetFor(policy, member) };
 }
 
 /** Returns a node's rules: the default rules, with the policy's overrides for this node applied. */

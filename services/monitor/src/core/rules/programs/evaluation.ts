@@ -3,7 +3,7 @@ import { type NodeStatus, readFilter, splitMetricId } from '@starling/contract';
 import { type MetricDefinition, type Now, reservedName } from '@starling/gossip';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import type { Condition } from '@starling/telemetry/records/conditions';
-import { type Policy, ruleSetFor } from '../../policy/policy.js';
+import type { Needs } from '../../feature/needs.js';
 import { type ConditionChanges, ConditionMonitor, definitionOf, type SavedConditions } from '../condition-monitor.js';
 import { factsOf, namedFactsOf } from '../facts.js';
 import { ruleOf } from '../overflow.js';
@@ -13,11 +13,12 @@ import type { SavedSeries } from '../watched-rule.js';
 import { RecentWithdrawals } from '../withdrawals.js';
 import type { ProgramEntry } from './record.js';
 
+type Policy = NonNullable<ReturnType<Needs<'policy'>['policy']>>;
 type Program = Pick<NodeStatus, 'name' | 'labels' | 'incarnation'>;
 
 /** Returns the rules that can apply to a program. `on` selects a program by its own name and labels. */
 export function rulesOfProgram(policy: Policy | null, program: Pick<Program, 'name' | 'labels'>): Rules {
-  const rules = policy === null ? [] : Object.entries(ruleSetFor(policy, program).rules);
+  const rules = policy === null ? [] : Object.entries(policy.ruleSetOf(program).rules);
   return Object.fromEntries(rules.filter(([, { metric }]) => !reservedName.test(metric)));
 }
 
