@@ -54,11 +54,12 @@ export async function askSingleSeries(ask: Ask, expectedSeries: number): Promise
     points: '1500',
   });
   const byMachine = await ask({ by: 'machine', ...sizeFor(expectedSeries) });
-  const machines = byMachine.lines.slice(0, maxMachinesByLabels);
+  // A program that has gone cannot be named in a question.
+  const machines = byMachine.lines.filter(({ node }) => node !== undefined).slice(0, maxMachinesByLabels);
   const byLabels = await Promise.all(
     machines.map(({ node = '', series }) => ask({ by: 'labels', node, ...sizeFor(series) })),
   );
-  const answers = [...byLabels, { ...byMachine, lines: byMachine.lines.slice(maxMachinesByLabels) }];
+  const answers = [...byLabels, { ...byMachine, lines: byMachine.lines.filter((line) => !machines.includes(line)) }];
   const lines = answers.flatMap((answer) =>
     answer.lines
       .filter(({ series }) => series === 1)

@@ -3,8 +3,7 @@ import type { Reading } from '../feature/feature.js';
 import type { MetricDefinition } from '@starling/gossip';
 import type { PrometheusSeries } from './prometheus-text.js';
 
-/** Only the metrics that Starling itself measures have such names. */
-export const reservedName = /^(?:starling|system|hw|container|process|nodejs)\./;
+export { reservedName } from '@starling/gossip';
 
 /**
  * A reading before it is known whether this machine has the metric. `value` is null if there is none yet, and undefined
