@@ -99,7 +99,7 @@ const runtimeMetric = /^(?:process|nodejs)_/;
 const nodeRegistry = createNodeMetrics({} as NodeSources).registry;
 addNotificationMetrics(nodeRegistry, () => []);
 addCheckMetrics(nodeRegistry, () => []);
-addRequestMetrics(nodeRegistry, () => []);
+addRequestMetrics(nodeRegistry, () => undefined);
 addServiceMetrics(nodeRegistry, () => []);
 addGapMetrics(nodeRegistry, () => []);
 

@@ -111,7 +111,7 @@ export const requestsFeature: Feature<typeof settings, OwnNeeds> = {
     const { requests, requestsFrom } = context.settings;
     const { scope, finder } = finderOf(context);
     let counting: Counting | undefined;
-    addRequestMetrics(context.registry, () => counting?.counters.all ?? []);
+    addRequestMetrics(context.registry, () => counting?.series);
     if (!requests && finder !== null)
       noteBlindSpot(context, 'real requests', 'STARLING_REQUESTS=false', 'switched-off');
     if (!requests || (finder === null && requestsFrom === null)) return hooks;

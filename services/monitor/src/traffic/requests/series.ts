@@ -3,6 +3,7 @@ import { groupBy } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/http';
 import type { SeriesMetric, SeriesReading } from '@starling/telemetry/series/series';
 import { sumOf } from '../../records/request-counts.js';
+import type { CounterJudge } from './counter-judge.js';
 import { badAnswersOf, type Counts, stepMs } from './counts.js';
 import type { OwnCounter } from './own-counters.js';
 
@@ -26,16 +27,21 @@ const measures = [
 ] as const;
 
 type Measure = (typeof measures)[number];
+type Totals = Record<Measure['count'], number>;
+
+const noTotals = (): Totals => ({ requests: 0, failed: 0, slow: 0 });
 
 function countOf(counts: Counts, { count }: Measure): number {
   return count === 'failed' ? badAnswersOf(counts) : counts[count];
 }
 
+function knows({ slowAfterMs, isOfRouter }: OwnCounter, { count }: Pick<Measure, 'count'>): boolean {
+  return isOfRouter === true ? count === 'failed' : count !== 'slow' || slowAfterMs > 0;
+}
+
 /** Returns the counters that know a measure, by the name of their site. */
-function bySite(counters: readonly OwnCounter[], { count }: Measure): [string, readonly OwnCounter[]][] {
-  const knowing = counters.filter(({ slowAfterMs, isOfRouter }) =>
-    isOfRouter === true ? count === 'failed' : count !== 'slow' || slowAfterMs > 0,
-  );
+function bySite(counters: readonly OwnCounter[], measure: Pick<Measure, 'count'>): [string, readonly OwnCounter[]][] {
+  const knowing = counters.filter((counter) => knows(counter, measure));
   return [...groupBy(knowing, ({ name }) => name)];
 }
 
@@ -46,29 +52,35 @@ function sharingSitesOf(counters: readonly OwnCounter[]): string {
   return list.length <= maxSitesLength ? list : list.slice(0, list.lastIndexOf(',', maxSitesLength));
 }
 
-export function addRequestMetrics(registry: Registry, counters: () => readonly OwnCounter[]): void {
+export function addRequestMetrics(registry: Registry, series: () => RequestSeries | undefined): void {
   for (const measure of measures)
     addScrapedMetric(registry, {
       name: `starling_site_${measure.name}_total`,
       help: measure.help,
       type: 'counter',
       label: 'site',
-      read: () =>
-        Object.fromEntries(
-          bySite(counters(), measure).map(([site, own]) => [
-            site,
-            sumOf(own, ({ judge }) => countOf(judge.totals, measure)),
-          ]),
-        ),
+      read: () => series()?.totalsOf(measure.count) ?? {},
     });
 }
 
 export class RequestSeries {
   readings: readonly SeriesReading[] = [];
   #metrics = new Map<string, SeriesMetric>();
+  #counters: readonly OwnCounter[] = [];
+  #totalsBySite = new Map<string, Totals>();
+  /** The totals of each counter at the previous step. */
+  readonly #previousTotals = new WeakMap<CounterJudge, Totals>();
+
+  /** Returns the requests since the start of the node, by the name of their site. */
+  totalsOf(count: Measure['count']): Record<string, number> {
+    return Object.fromEntries(
+      bySite(this.#counters, { count }).map(([site]) => [site, this.#totalsBySite.get(site)?.[count] ?? 0]),
+    );
+  }
 
   /** Call this method after each step. The totals change only then, so the recorder gets the rates. */
   update(counters: readonly OwnCounter[], nowMs: number): void {
+    this.#addIncreases(counters);
     const isFresh = ({ judge }: OwnCounter): boolean => nowMs - judge.countedAtMs < stepMs;
     // A site that has had no count for minutes has left this machine, and its rate is no longer unknown.
     const recent = counters.filter(({ judge }) => nowMs - judge.countedAtMs < unknownMs);
@@ -92,5 +104,26 @@ export class RequestSeries {
         return { metric, value: fresh.length === 0 ? undefined : rate, source: 'requests' };
       }),
     );
+  }
+
+  /**
+   * Adds the new requests of each counter to its present site. A sum of the counters' totals would fall when a counter is
+   * forgotten or moves to another site, and Prometheus would take the remaining sum for an increase.
+   */
+  #addIncreases(counters: readonly OwnCounter[]): void {
+    const known = this.#totalsBySite;
+    this.#counters = counters;
+    this.#totalsBySite = new Map(counters.map(({ name }) => [name, known.get(name) ?? noTotals()]));
+    for (const counter of counters) {
+      const { name, judge } = counter;
+      const ofSite = this.#totalsBySite.get(name) as Totals;
+      const previous = this.#previousTotals.get(judge) ?? noTotals();
+      this.#previousTotals.set(judge, previous);
+      for (const measure of measures) {
+        const total = countOf(judge.totals, measure);
+        if (knows(counter, measure)) ofSite[measure.count] += total - previous[measure.count];
+        previous[measure.count] = total;
+      }
+    }
   }
 }
