@@ -48,3 +48,9 @@ it('no file can pose as a family of the node or of Prometheus', () => {
     'starling_job_exit_code',
   ]);
 });
+
+it('a timestamp before 1970 is served as 0, because Prometheus would reject the whole page', () => {
+  const family = { name: 'a', type: 'gauge', help: undefined } as const;
+  const series = { name: 'a', labels: {}, type: 'gauge', family, value: 1, timestampMs: -3_982_045 } as const;
+  expect([...userExposition([series], formatLabels, new Set())].at(-1)).toBe('a{} 1 0\n');
+});

@@ -37,7 +37,7 @@ export function* userExposition(
       series: { labels, value, timestampMs },
     } of members) {
       const key = `${name}{${formatLabels(labels)}}`;
-      if (!seen.has(key)) yield `${key} ${formatValue(value)}${timestampMs === undefined ? '' : ` ${timestampMs}`}\n`;
+      if (!seen.has(key)) yield `${key} ${formatValue(value)}${formatTimestamp(timestampMs)}\n`;
       seen.add(key);
     }
   }
@@ -79,4 +79,9 @@ function hasParts(type: PrometheusFamily['type']): boolean {
 function formatValue(value: number): string {
   if (Math.abs(value) === Number.POSITIVE_INFINITY) return value > 0 ? '+Inf' : '-Inf';
   return String(value);
+}
+
+/** The format allows a time before 1970, but Prometheus rejects the whole page for a minus sign in a timestamp. */
+function formatTimestamp(timestampMs: number | undefined): string {
+  return timestampMs === undefined ? '' : ` ${Math.max(0, timestampMs)}`;
 }
