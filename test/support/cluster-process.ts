@@ -95,12 +95,10 @@ export async function startCluster(options: {
       async () => {
         if (child.exitCode !== null) throw new Error(`The cluster ended: ${output}`);
         const seen = await cluster.nodes();
+        // The shop of the demo is a member too.
+        const members = options.nodes + Number(options.isDemo === true);
         // The gateway shows another node if node-1 starts last.
-        return (
-          seen?.asOf.name === 'node-1' &&
-          seen.counts.alive === options.nodes &&
-          seen.agreement.agreeing === options.nodes
-        );
+        return seen?.asOf.name === 'node-1' && seen.counts.alive === members && seen.agreement.agreeing === members;
       },
       startDeadlineMs,
     );

@@ -3,13 +3,16 @@
  * the database counts the requests as orders. The environment has NAME, ADDRESS, PORT and the URLs of the UPSTREAMS. While
  * the FAULT_FILE contains `hang` or `fail`, the service leaves its requests unanswered, or answers them with an error.
  * With `checkout`, only that path fails. The service that has an ACCESS_LOG writes that log, and has visitors.
+ * The service that has a NETWORK_DIR joins the Starling network through the library, and publishes two numbers.
  */
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { Agent, createServer, get } from 'node:http';
+import { createRequire } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
 
-const { NAME = '', ADDRESS, PORT, UPSTREAMS = '', FAULT_FILE = '', ACCESS_LOG = '' } = process.env;
+const { NAME = '', ADDRESS, PORT, UPSTREAMS = '', FAULT_FILE = '', ACCESS_LOG = '', NETWORK_DIR = '' } = process.env;
 const upstreams = UPSTREAMS.split(' ').filter(Boolean);
 const agent = new Agent({ keepAlive: true, localAddress: ADDRESS });
 /** A request that has had no answer for this long is also sent to the next server. */
@@ -20,6 +23,8 @@ const visitIntervalMs = 500;
 const maxLoggedRequests = 10_000;
 let orders = 0;
 let loggedRequests = 0;
+let acceptedOrders = 0;
+let openRequests = 0;
 
 /** @param {string} line */
 function log(line) {
@@ -58,8 +63,10 @@ async function answer(response) {
   } else if (fault === 'checkout' && path === '/checkout') {
     log('ERROR: cannot store the payment: column "currency" does not exist');
     response.writeHead(500).end('the payment was not stored\n');
-  } else if (await placeOrder(path)) response.end(`ok: order ${orders}\n`);
-  else response.writeHead(503).end('no upstream server answers\n');
+  } else if (await placeOrder(path)) {
+    acceptedOrders += 1;
+    response.end(`ok: order ${orders}\n`);
+  } else response.writeHead(503).end('no upstream server answers\n');
 }
 
 /**
@@ -93,5 +100,20 @@ setInterval(() => {
 process.title = NAME;
 createServer({ keepAliveTimeout: 60_000 }, (_request, response) => {
   if (ACCESS_LOG !== '') response.on('close', () => logAccess(response));
+  openRequests += 1;
+  response.on('close', () => (openRequests -= 1));
   void answer(response);
 }).listen(Number(PORT), ADDRESS, () => log(`${NAME} listens at ${ADDRESS}:${PORT}`));
+
+/** The shop is a replica, so its end sends no message beside the message about its port and its check. */
+async function publishNumbers() {
+  // The package can name itself only from its root folder.
+  const root = createRequire(new URL('../../../package.json', import.meta.url));
+  const library = pathToFileURL(root.resolve('starling-telemetry/network')).href;
+  const { startNetwork } = /** @type {typeof import('../../network/src/library/index.js')} */ (await import(library));
+  const network = await startNetwork({ dir: NETWORK_DIR, ephemeral: true, onError: (error) => log(error.message) });
+  network.metric('shop_orders', { type: 'counter', unit: '{order}' }, () => acceptedOrders);
+  network.metric('shop_open_requests', { type: 'gauge', unit: '{request}' }, () => openRequests);
+}
+
+if (NETWORK_DIR !== '') publishNumbers().catch((error) => log(`The shop publishes no numbers: ${error.message}`));

@@ -84,9 +84,9 @@ export async function expectLiveCluster(starling: string, env = environment): Pr
   const cluster = start(folder, starling, ['demo', '--nodes', '3', '--port', String(port)], env);
   await eventually(cluster.output, () => cluster.output().includes(`Open ${url}`), startDeadlineMs);
 
-  // Under load, a node that has joined may be suspect for a moment.
+  // The fourth member is the shop, which uses the library. Under load, a member may be suspect for a moment.
   const countAlive = async () => (await getJson<NodesResponse>(`${url}/v1/nodes`))?.counts.alive;
-  await expect.poll(countAlive, { timeout: startDeadlineMs, interval: 250 }).toBe(3);
+  await expect.poll(countAlive, { timeout: startDeadlineMs, interval: 250 }).toBe(4);
   // Under load, a connection may begin on TCP.
   const usesQuic = async () =>
     (await getJson<PeersResponse>(`${url}/v1/peers`))?.peers.some(({ tcpReason }) => tcpReason === undefined);

@@ -88,13 +88,13 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
 
   it('says that all nodes report, lists their values and services, and shows how their records spread', async () => {
     const page = await open('', { reducedMotion: 'no-preference' });
-    await waitForText(page, 'headline', 'All 6 machines report.');
+    await waitForText(page, 'headline', 'All 6 machines and 1 replica report.');
     await waitForText(
       page,
       'graph-legend',
       /^Each arrow is a measured delivery.* \d+ connections, and no central server/,
     );
-    await waitForText(page, 'trace-sentence', /^A record of node-\d reaches all machines in /);
+    await waitForText(page, 'trace-sentence', /^A record of (?:node-\d|shop) reaches all members in /);
     await page.locator('[data-arrow="app-1 on node-3 needs database on node-5"]').waitFor({ state: 'attached' });
     await page.keyboard.press('p');
     await waitForText(page, 'node-row', /node-1\s+up \d.*\s[\d.]+%\s+[\d.]+%\s+[\d.]+%/s);
@@ -117,6 +117,13 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await page.getByText('check:shop').waitFor();
     await page.getByRole('button', { name: 'End silence' }).click();
     await page.getByText('check:shop').waitFor({ state: 'detached' });
+  });
+
+  it('charts the numbers that the shop publishes through the library, and verifies their signature', async () => {
+    const page = await open();
+    await row(page, 'shop').getByRole('link').press('Enter');
+    await waitForVerdict(page, 'verified');
+    await page.locator('[data-title*="orders" i]').waitFor();
   });
 
   it('verifies the values of a node as they change, and detects a record with a flipped bit', async () => {
@@ -208,7 +215,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await page.locator('[data-cause=missing] .item').click();
     await page.getByRole('button', { name: 'Forget this machine' }).click();
     await page.getByRole('button', { name: 'Forget', exact: true }).click();
-    await waitForText(page, 'headline', 'All 5 machines report.');
+    await waitForText(page, 'headline', 'All 5 machines and 1 replica report.');
     await page.getByRole('button', { name: 'Timeline', exact: true }).click();
     await page
       .getByTestId('event-row')
@@ -231,11 +238,11 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await page.getByRole('button', { name: 'View from another machine' }).click();
     await page.getByRole('menuitemradio', { name: 'node-7' }).click();
     await waitForText(page, 'view-from', 'node-7');
-    await waitForText(page, 'headline', 'All 6 machines report.');
+    await waitForText(page, 'headline', 'All 6 machines and 1 replica report.');
     await page.goBack();
     await waitForText(page, 'view-from', 'node-1');
     await command('stop', 'node-7');
-    await waitForText(page, 'headline', /^5 of 6 machines report; node-7 shut down at/);
+    await waitForText(page, 'headline', /^6 of 7 members report; node-7 shut down at/);
     await row(page, 'node-7')
       .getByText(/^\s*shut down .* ago\s*$/)
       .waitFor({ timeout: deadlineMs });

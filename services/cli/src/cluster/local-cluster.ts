@@ -112,13 +112,13 @@ export class LocalCluster {
   /** Starts the first nodes and the gateway, whose designated node is the first one. */
   async start(): Promise<void> {
     const nodes = countFirstNodes(this.options.nodes);
-    if (this.options.isDemo === true) await this.#startShop();
     const names = Array.from({ length: nodes }, (_, i) => `node-${i + 1}`);
-    const [gatewayMetrics = 0, ...ports] = await freePorts(1 + 3 * nodes);
+    const [gatewayMetrics = 0, shopGossip = 0, ...ports] = await freePorts(2 + 3 * nodes);
     for (const name of names) {
       const [gossip = 0, api = 0, metrics = 0] = ports.splice(0, 3);
       this.#ports.set(name, { gossip, api, metrics });
     }
+    if (this.options.isDemo === true) await this.#startShop(shopGossip);
     for (const [index, name] of names.entries()) await (await this.#node(name, index)).start();
     this.#writeTargetsFile();
     await (await this.#gateway(gatewayMetrics)).start();
@@ -178,16 +178,18 @@ export class LocalCluster {
     for (const member of this.#members.values()) member.kill();
   }
 
-  async #startShop(): Promise<void> {
+  async #startShop(gossipPort: number): Promise<void> {
     this.shop = await planShop(this.options.nodes, this.options.port);
     writeFileSync(this.#paths.demoPolicy, policyOf(this.shop));
     await this.#startEditor();
+    const networkDir = await this.#writeShopFolder(gossipPort);
     await Promise.all(
       this.shop.map(async (service) => {
         this.setFault(service.name, null);
         const environment = {
           ...environmentOf(service, this.shop),
           FAULT_FILE: this.#paths.faultOf(service.name),
+          ...(service.name === 'shop' && { NETWORK_DIR: networkDir }),
           ...(service.name === 'shop' && service.node !== null && { ACCESS_LOG: this.#paths.accessLog }),
         };
         const member = this.#createProcess(service.name, this.#paths.shopProgram, environment);
@@ -195,6 +197,33 @@ export class LocalCluster {
         await waitUntilListening(service, member);
       }),
     );
+  }
+
+  /** Returns the folder with which the shop's proxy joins the network through the library. */
+  async #writeShopFolder(gossipPort: number): Promise<string> {
+    const uri = `spiffe://${localClusterName}/leaf/shop`;
+    const { directory } = await this.#authority.issueLeaf({ name: 'shop', uri, days: leafDays });
+    const folder = this.#paths.dataOf('shop');
+    const settings = {
+      CLUSTER: localClusterName,
+      NAME: 'shop',
+      LABELS: 'zone=zone-b',
+      LISTEN: `127.0.0.1:${gossipPort}`,
+      ADVERTISE: `127.0.0.1:${gossipPort}`,
+      SEEDS: [...this.#ports.keys()]
+        .slice(0, seedsPerNode)
+        .map((name) => this.#gossipAddressOf(name))
+        .join(','),
+      CERTIFICATE_DIR: directory,
+      TRUST_DIR: join(this.#paths.certs, 'trust'),
+      ...(this.options.sampleInterval !== null && { SAMPLE_INTERVAL: this.options.sampleInterval }),
+    };
+    // The shop would otherwise remember the nodes of an earlier cluster.
+    rmSync(folder, { recursive: true, force: true });
+    mkdirSync(folder, { recursive: true });
+    const lines = Object.entries(settings).map(([name, value]) => `STARLING_${name}="${value}"\n`);
+    writeFileSync(join(folder, 'node.env'), lines.join(''));
+    return folder;
   }
 
   /** The socket lies in a temporary folder, since the path of a socket may have only about 100 characters. */

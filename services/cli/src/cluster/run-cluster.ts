@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   healthCheckHeader,
+  isProgram,
   learningSeconds,
   paths as apiPaths,
   type NodesResponse,
@@ -144,7 +145,7 @@ async function waitForAllNodes(cluster: LocalCluster, signal: AbortSignal): Prom
   let warnAtMs = performance.now() + slowStartMs;
   let shownCount = 0;
   await pollStatus(cluster, signal, (status) => {
-    const alive = status?.counts.alive ?? shownCount;
+    const alive = status?.nodes.filter((node) => node.state === 'alive' && !isProgram(node)).length ?? shownCount;
     if (alive !== shownCount) print(`${alive} of ${nodes} machines report.`);
     shownCount = alive;
     // A user may stop or add a node during a long start.
