@@ -40,7 +40,7 @@ it('a metric gets its usual name, its unit and the precision of its value, until
   expect([await sample(), errors]).toEqual([{ delay_seconds: 0.004 }, []]);
 });
 
-it.each([
+it.each<[unknown[], string]>([
   [['queue length', gauge, () => 1], '"queue length" must be a letter, followed by'],
   [['system.cpu.utilization', gauge, () => 1], 'its name is reserved'],
   [['queue', { type: 'histogram' }, () => 1], "its type must be 'gauge' or 'counter'"],
@@ -49,13 +49,16 @@ it.each([
   [['queue', { ...gauge, attributes: { name: 'a\n' } }, () => 1], 'contains a control character'],
   [['queue', gauge, () => '1'], 'the value must be a number, but it is of the type string'],
   [['queue', gauge, () => 1e30], '1e+30 is too large'],
-  [['queue', gauge, () => JSON.parse('')], '"queue" has no value, because its reader has failed: Unexpected end'],
-  [['queue', gauge, () => Promise.reject(Object.create(null))], 'its reader has failed'],
+  [
+    ['queue', gauge, (): unknown => JSON.parse('')],
+    '"queue" has no value, because its reader has failed: Unexpected end',
+  ],
+  [['queue', gauge, (): unknown => Promise.reject(Object.create(null))], 'its reader has failed'],
   [['good', gauge, () => 2], 'The series good cannot be published: it was added twice.'],
 ])('a bad metric is reported once, and harms no other metric (%#)', async (args, message) => {
   const { metrics, errors, sample } = openMetrics();
   metrics.add('good', gauge, () => 1);
-  metrics.add(...(args as unknown as Parameters<OwnMetrics['add']>));
+  metrics.add(...(args as Parameters<OwnMetrics['add']>));
   await sample();
   expect(await sample(20_000)).toEqual({ good: 1 });
   expect(errors).toEqual([expect.stringContaining(message)]);

@@ -27,6 +27,7 @@ async function conditionsWith(
     }),
     policy: () => null,
     storedSeries: () => [],
+    nodesWithout: () => [],
     explanations: (rule, metric) => [feature.explainCondition?.(rule, metric) ?? []].flat(),
   });
   feature.onReadings?.([], true);
