@@ -24,6 +24,7 @@ export interface ProgramOptions {
 }
 
 export interface RunningProgram extends Network {
+  readonly address: string;
   /** Makes the farewell say that this member will not return. */
   readonly retire: () => void;
 }
@@ -115,6 +116,7 @@ export async function startProgram(resources: MemberResources, options: ProgramO
   };
   return {
     id: identity.nodeId,
+    address: member.driver.transport?.address ?? '',
     joined: joining.joined,
     publish: async (topic, value) => {
       requireRunning();
