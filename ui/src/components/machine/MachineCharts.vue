@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The charts of one machine, with one time range and one cursor. */
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue';
-import { type Finding, isReplica, type MetricInfo, printable } from '@starling/contract';
+import { type Finding, isProgram, isReplica, type MetricInfo, printable } from '@starling/contract';
 import { formatSince, formatTimeOfDay } from '../../domain/format.js';
 import {
   type ChartFacts,
@@ -217,7 +217,7 @@ defineExpose({
           @zoom="page.zoom = $event"
         />
         <UsageCharts
-          v-if="isRunning && card === lastBeforeServices"
+          v-if="isRunning && card === lastBeforeServices && !isProgram(known.node)"
           v-model:cursor-ms="cursorMs"
           :node="selector"
           :time-window="timeWindow"
