@@ -44,6 +44,8 @@ it('the manual lists every file of the data directory', () => {
 
 const changelogHeadings = [
   'Required actions',
+  'Telemetry',
+  'Members and the library',
   'Detection',
   'Messages and incidents',
   'Web UI, commands and API',
