@@ -118,6 +118,11 @@ export class Systemd {
     return output === null || /=(?:initializing|starting|stopping)/.test(output);
   }
 
+  /** Returns true only if systemd confirms that the machine has booted and is not shutting down. */
+  async confirmsRunning(): Promise<boolean> {
+    return /=(?:running|degraded)/.test((await this.#run('show', '--property=SystemState')) ?? '');
+  }
+
   /**
    * Returns the units that have failed, are stopping, or wait for their automatic restart; null if systemd does not
    * answer. No program is started while all units are well and none has started or ended.

@@ -118,6 +118,11 @@ export class Availability {
     else history.ownUntilMs = Math.max(0, Math.round(untilMs));
   }
 
+  /** The names of the sites for which the next start would count the time off. */
+  get ownSites(): string[] {
+    return [...this.histories].flatMap(([name, { ownUntilMs }]) => (ownUntilMs === undefined ? [] : name));
+  }
+
   /**
    * Counts the time between two boots as down for each site that only this machine serves, and returns these periods.
    * Call this method at the start, before the peers fill that time.

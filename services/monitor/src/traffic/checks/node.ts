@@ -245,7 +245,12 @@ export const checksFeature: Provider<typeof settings, OwnNeeds, Offers> = {
         checks.onMembersChanged();
         entrances?.onMembersChanged();
       },
-      stop: () => source?.stop(),
+      stop: async () => {
+        source?.stop();
+        // If only the node stops, its machine may serve for weeks until the next boot. That time is unknown, and not down.
+        if (availability.ownSites.length > 0 && (await context.machine.systemd.confirmsRunning()))
+          for (const name of availability.ownSites) availability.noteOwnSite(name, null);
+      },
       offers: {
         checks: () => listChecks().checks,
         checkResults: (name) => recent.of(name),
