@@ -66,6 +66,24 @@ it('pods have no value of their machine, are not counted as machines, and leave 
   expect(fleet.takeTexts()).toEqual(matching(/^Critical: pod-2 is missing.*\nTry first: kubectl get pods .*=pod-2\n/));
 });
 
+it('pods that stop together do not miss each other when fewer of them return, but do after a power cut', async () => {
+  const names = ['pod-0', 'pod-1', 'pod-2'];
+  const fleet = await start(names.map((name) => pod(name, 'node-1')));
+  for (const name of names) {
+    fleet.machine(name).node.stop();
+    await fleet.run('2s');
+  }
+  for (const name of names.slice(0, 2)) fleet.machine(name).node.start();
+  await fleet.run('3m');
+  expect([...fleet.sentences(), ...fleet.takeTexts()]).toEqual([]);
+  expect(await listedNames(fleet)).toEqual(names.slice(0, 2));
+
+  for (const name of names.slice(0, 2)) fleet.machine(name).cutPower();
+  fleet.machine('pod-0').boot();
+  await fleet.run('3m');
+  expect(fleet.takeTexts()).toEqual(matching(/^Critical: pod-1 is unreachable from pod-0/));
+});
+
 it('an ephemeral host, and a pod with the name of its machine, stay machines with their values', async () => {
   const fleet = await start([{ name: 'laptop', settings: { STARLING_EPHEMERAL: 'true' } }, pod('node-1', 'node-1')]);
   expect(await outputOf(fleet, 'status')).toMatch(/^All 2 machines report\./);

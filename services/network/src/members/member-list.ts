@@ -3,6 +3,7 @@ import {
   decodeDescriptor,
   type Descriptor,
   type EngineEvent,
+  isReplica,
   isRetirement,
   kinds,
   type MemberState,
@@ -36,6 +37,7 @@ export class MemberList {
   readonly #descriptions = new Map<NodeId, Pick<Descriptor, 'name' | 'labels'>>();
   readonly #recordListeners: { readonly kind: number; readonly listener: (id: NodeId) => void }[] = [];
   readonly #changeListeners: ((id: NodeId) => void)[] = [];
+  #hasSaidFarewell = false;
 
   /** `bundlesOf` returns the current bundles of a member, newest first. */
   constructor(bundlesOf: (id: NodeId) => readonly StoredBundle[]) {
@@ -70,10 +72,16 @@ export class MemberList {
     return [...this.#states.values()].filter((known) => known !== null);
   }
 
-  /** Returns every member of which a record is stored and that has not retired. A member without a state is suspect. */
+  /**
+   * Returns every member of which a record is stored and that has not retired. A member without a state is suspect.
+   * After its own farewell, this member expects a replica only if the replica has failed. A running replica may
+   * stop next, and then nobody is left to repeat their farewells.
+   */
   expected(): Pick<ListedMember, 'id' | 'state'>[] {
     const all = Array.from(this.#states, ([id, known]) => ({ id, state: known?.state ?? 'suspect' }));
-    return all.filter(({ id }) => !this.isRetired(id));
+    const mayLeaveUnseen = ({ id, state }: Pick<ListedMember, 'id' | 'state'>): boolean =>
+      this.#hasSaidFarewell && state !== 'failed' && isReplica(this.#describe(id) ?? { labels: {} });
+    return all.filter((member) => !this.isRetired(member.id) && !mayLeaveUnseen(member));
   }
 
   /** Returns null if the member is unknown, has no state yet, or its descriptor has not arrived yet. */
@@ -100,7 +108,8 @@ export class MemberList {
     return bundle === undefined || payload === null ? null : { incarnation: bundle.incarnation, payload };
   }
 
-  #onMerged({ origin, kinds: merged }: Extract<EngineEvent, { type: 'bundle-merged' }>): void {
+  #onMerged({ origin, kinds: merged, path }: Extract<EngineEvent, { type: 'bundle-merged' }>): void {
+    if (path === 'own' && merged.includes(kinds.farewell)) this.#hasSaidFarewell = true;
     if (!this.#states.has(origin)) this.#states.set(origin, null);
     if (merged.includes(kinds.descriptor)) {
       this.#descriptions.delete(origin);
