@@ -1,4 +1,4 @@
-import { type MemberState, modeLabel, type StoredBundle } from '@starling/gossip';
+import { type MemberState, modeLabel, replicaLabel, type StoredBundle } from '@starling/gossip';
 import { expect, it } from 'vitest';
 import type { ListedMember } from './member-list.js';
 import { Succession } from './succession.js';
@@ -51,6 +51,16 @@ it('a program replaces only a program, and a node only a node', () => {
   const others = { node: {}, program: { labels: program } };
   expect(predecessorsAmong(others)).toEqual(['node']);
   expect(predecessorsAmong(others, program)).toEqual(['program']);
+});
+
+it('a program that is a replica replaces no program that is expected back', () => {
+  const replica = { ...program, [replicaLabel]: 'true' };
+  const others = { lasting: { labels: program }, replica: { labels: replica } };
+  expect(predecessorsAmong(others, replica)).toEqual(['replica']);
+});
+
+it('a pod replaces its former self of release 0.9.0, which is not marked as a replica', () => {
+  expect(predecessorsAmong({ unmarked: {} }, { [replicaLabel]: 'true' })).toEqual(['unmarked']);
 });
 
 it('a member replaces no namesake in another Kubernetes cluster', () => {

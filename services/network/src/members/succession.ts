@@ -2,7 +2,7 @@
  * The rule for successors. A member that was rebuilt has a new key and its old name. It replaces each absent member of
  * that name that has been silent since the new key was first used, and dismisses that member for all (PROTOCOL 8.10).
  */
-import { isProgram, type NodeId, type Now } from '@starling/gossip';
+import { isProgram, isReplica, type NodeId, type Now } from '@starling/gossip';
 import type { KnownState, ListedMember, MemberList } from './member-list.js';
 
 export interface SuccessionOptions {
@@ -56,6 +56,9 @@ export class Succession {
 function isFormerSelf(other: ListedMember | null, own: ListedMember): boolean {
   // A program and a node on one host both have the host's name by default, and neither does the work of the other.
   if (other?.name !== own.name || isProgram(other) !== isProgram(own)) return false;
+  // A replica leaves without a trace, so a short job would end the alert about a dead program for good. A node is exempt,
+  // because a pod of release 0.9.0 lacks the label of a replica.
+  if (isProgram(own) && isReplica(own) && !isReplica(other)) return false;
   // A member of another Kubernetes cluster is no predecessor. A predecessor may be older than the name of its cluster.
   return [undefined, '', own.labels[kubernetesClusterLabel]].includes(other.labels[kubernetesClusterLabel]);
 }
