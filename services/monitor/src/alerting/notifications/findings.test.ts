@@ -4,11 +4,11 @@ import { finderViewOf, runFinders } from '../../core/findings/finder.js';
 import { notificationsKind } from '../../records/notification-records.js';
 import { senderFindings } from './findings.js';
 
-function sentencesOf(states: Record<string, NodeStatus['state']>): string[] {
+function sentencesOf(states: Record<string, NodeStatus['state']>, self = 'a'): string[] {
   const nodes = Object.entries(states).map(([id, state]) => ({ id, name: id, state }) as NodeStatus);
   const record = (kind: unknown, id: string) =>
     (kind === notificationsKind && id.startsWith('sender') ? [] : undefined) as never;
-  const view = finderViewOf({ asOf: { node: 'a', name: 'a', time: '' }, nodes, record });
+  const view = finderViewOf({ asOf: { node: self, name: self, time: '' }, nodes, record });
   return runFinders([senderFindings], view).map(({ sentence }) => sentence);
 }
 
@@ -18,4 +18,8 @@ it('reports a network whose last sender is gone, but not one that has a sender o
   ]);
   expect(sentencesOf({ a: 'alive', sender1: 'failed', sender2: 'alive' })).toEqual([]);
   expect(sentencesOf({ a: 'alive', b: 'failed' })).toEqual([]);
+});
+
+it('the only sender does not report its own farewell while it stops', () => {
+  expect(sentencesOf({ sender1: 'left' }, 'sender1')).toEqual([]);
 });

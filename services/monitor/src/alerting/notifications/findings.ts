@@ -14,7 +14,8 @@ export function senderFindings(view: FinderView): FindingDraft[] {
   // A node whose certificate has expired cannot know which senders run.
   if (ownExpiryOf(view) !== undefined) return [];
   const senders = view.nodes.filter(({ id }) => view.record(notificationsKind, id) !== undefined);
-  const [first, second] = senders.filter(isPresent);
+  // A node that stops still evaluates its findings for a moment after its own farewell.
+  const [first, second] = senders.filter((node) => isPresent(node) || node.id === view.asOf.node);
   if (first === undefined) return noSender(view, senders);
   return [...(second === undefined ? tooFewSenders(view, first) : []), ...lostReceivers(view, senders)];
 }
