@@ -264,6 +264,13 @@ it('the overview has a row for each part, whose strips grow without a new record
   expect(rows[0]?.places.slice(0, 2).map(({ strip }) => strip.slice(-6))).toEqual(['011111', '011322']);
 });
 
+it('the rows do not count pods as machines', async () => {
+  await pass(100);
+  const view = currentView();
+  const nodes = view.nodes.map((node) => ({ ...node, labels: { ...node.labels, 'starling.replica': 'true' } }));
+  expect(clusterCheckRows({ ...view, nodes })[0]?.summary).toBe('up on 5 pods');
+});
+
 it('one member cannot pose as most machines by repeating a part', async () => {
   stage('dns', ['n2']);
   await pass(100);

@@ -2,7 +2,7 @@
  * Presents cluster DNS, Services and the API server as built-in checks, so that the web UI lists them beside users'
  * checks.
  */
-import { type CheckInfo, groupBy, printable, zoneOf } from '@starling/contract';
+import { type CheckInfo, groupBy, nounOfMembers, printable, zoneOf } from '@starling/contract';
 import type { FinderView } from '../../core/findings/finder.js';
 import { decideVerdict, reportDegradation } from '../../core/verdicts/verdict.js';
 import { clusterNames } from '../../records/kubernetes/cluster-names.js';
@@ -40,7 +40,7 @@ function rowOf(part: ClusterPart, all: readonly Observation[], view: FinderView)
   const failed = all.filter(({ phase }) => phase === 'failed').sort((a, b) => a.sinceMs - b.sinceMs);
   const shown = [...failed, ...all.filter(({ phase }) => phase !== 'failed')].slice(0, maxPlaces);
   const places = shown.map((observation) => placeOf(observation, view));
-  const machines = `${all.length} ${all.length === 1 ? 'machine' : 'machines'}`;
+  const machines = `${all.length} ${nounOfMembers(all.map(({ node }) => node))}${all.length === 1 ? '' : 's'}`;
   const failure = failed.length === 0 ? undefined : places[0];
   const failedState = failed.length > all.length / 2 ? 'down' : 'partial';
   const state = failure === undefined ? 'up' : failedState;

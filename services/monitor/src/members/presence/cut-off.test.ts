@@ -6,7 +6,7 @@ import { cutOffFindings } from './cut-off.js';
 import { OutageCounter } from './outage-counter.js';
 
 /** Returns the sentence of `vps` after it has lost peers in these zones and with these addresses. */
-function sentenceAfterLosing(peers: readonly { zone?: string; address?: string }[]): string | undefined {
+function sentenceAfterLosing(peers: readonly { zone?: string; address?: string }[], labels = {}): string | undefined {
   const counter = new OutageCounter(() => new Map());
   for (const type of ['peer-up', 'peer-down'])
     for (const [connection, { address = `10.0.0.${connection}` }] of peers.entries()) {
@@ -15,7 +15,7 @@ function sentenceAfterLosing(peers: readonly { zone?: string; address?: string }
     }
   const nodes = [
     { id: 'vps', name: 'vps', state: 'alive', labels: { zone: 'cloud' } },
-    ...peers.map(({ zone }, i) => ({ id: `n${i}`, name: `n${i}`, state: 'suspect', labels: zone ? { zone } : {} })),
+    ...peers.map(({ zone }, i) => ({ id: `n${i}`, name: `n${i}`, state: 'suspect', labels: zone ? { zone } : labels })),
   ] as NodeStatus[];
   const time = '2027-01-01T00:00:00Z';
   const view = finderViewOf({ asOf: { node: 'vps', name: 'vps', time, cutOffSince: time }, nodes });
@@ -34,4 +34,8 @@ it.each([
   ['a local demo cluster', five({ address: '127.0.0.1' }), /^vps: cut off from all 5/],
 ])('a node that loses %s names the side that can have the fault', (_, peers, sentence) => {
   expect(sentenceAfterLosing(peers)).toMatch(sentence);
+});
+
+it('a node that loses only pods does not call them machines', () => {
+  expect(sentenceAfterLosing(five({}), { 'starling.replica': 'true' })).toBe('vps: cut off from all 5 other pods');
 });

@@ -15,6 +15,7 @@ import {
   isReplica,
   listOf,
   type NodeStatus,
+  nounOfMembers,
   type Place,
   placesOf,
   type Statement,
@@ -122,9 +123,10 @@ function ownFaultOf(
   lost: readonly NodeStatus[],
   { nodes, nameOf }: FinderView,
 ): { readonly state: string; readonly detail: string } {
-  const detail = 'no other machine can be reached';
+  const noun = nounOfMembers(lost);
+  const detail = `no other ${noun} can be reached`;
   if (lost.length === 0) return { state: 'cut off', detail };
   if (nodes.every(({ state }) => state !== 'failed'))
-    return { state: `cut off from all ${lost.length} other machines`, detail: '' };
+    return { state: `cut off from all ${lost.length} other ${noun}s`, detail: '' };
   return { state: `cut off from ${listOf(lost.map(({ id }) => nameOf(id)))}`, detail };
 }

@@ -4,7 +4,7 @@ import type { FinderView } from '../../core/findings/finder.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import type { Verdict } from '../../core/verdicts/verdict.js';
 import type { CheckPlace, CheckVerdict } from './verdicts.js';
-import { describeFault, describePlace, explainUnknown } from './wording.js';
+import { describeFault, describePlace, describeShare, explainUnknown } from './wording.js';
 
 export const unknownState = {
   present: 'has an unknown state',
@@ -41,7 +41,7 @@ export function statementOfVerdict(verdict: CheckVerdict, nameOf: FinderView['na
     return { ...rest, present: `fails ${where}`, past: `failed ${where}`, remark, end: 'works from everywhere again' };
   }
   const isEverywhere = affected.length === places.length;
-  return { ...statement, figures: isEverywhere ? '' : `from ${affected.length} of ${places.length} machines` };
+  return { ...statement, figures: isEverywhere ? '' : `from ${describeShare(affected.length, places)}` };
 }
 
 /** @param site the subject of the check whose certificate it is */

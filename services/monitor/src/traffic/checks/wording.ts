@@ -1,5 +1,5 @@
 /** Describes the results of service checks in words, for findings, the terminal and the web UI. */
-import { describeZone, formatTimestamp, listOf, type Tense, zoneOf } from '@starling/contract';
+import { describeZone, formatTimestamp, listOf, nounOfMembers, type Tense, zoneOf } from '@starling/contract';
 import { formatDuration } from '@starling/runtime';
 import type { FinderView } from '../../core/findings/finder.js';
 import { describeSelector } from '../../core/policy/selector.js';
@@ -117,6 +117,7 @@ export function explainUnknown({ check, places, failing }: CheckVerdict, nameOf:
   return `because no running machine ${selector === '' ? '' : `with ${selector} `}can probe it`;
 }
 
-function describeShare(count: number, places: readonly CheckPlace[]): string {
-  return `${count} of ${places.length} machine${places.length === 1 ? '' : 's'}`;
+/** Returns a text such as `2 of 3 machines` or `2 of 3 pods`. */
+export function describeShare(count: number, places: readonly CheckPlace[]): string {
+  return `${count} of ${places.length} ${nounOfMembers(places.map(({ node }) => node))}${places.length === 1 ? '' : 's'}`;
 }
