@@ -70,6 +70,7 @@ function describePassed({ chain, notAfterS }: Credential): readonly (readonly [C
 const bindings = {
   node: 'names this node',
   leaf: 'names no node, so it belongs to the first node that used it',
+  program: 'for a program, which may publish only its own values',
   shared: 'shared: anyone with its key can admit any node',
   gateway: 'for a gateway',
 };

@@ -39,6 +39,7 @@ import {
   type ReceivedBundle,
 } from './bundle-checks.js';
 import type { CredentialRegistry } from './credential-registry.js';
+import { exceedsProgramRights } from './program-rights.js';
 
 const empty: readonly number[] = [];
 
@@ -295,18 +296,16 @@ export class Admission {
   #merge(pending: PendingVerification, verified: VerifiedCredential | null): void {
     const { bundle, arrival, isHistorical } = pending;
     const origin = this.#context.origins.find(bundle.bytes, originOffset);
-    if (origin === undefined && verified === null) return this.#reject(arrival, bundle.origin, 'credential-missing');
+    const credential = verified ?? origin?.credential;
+    if (credential === undefined) return this.#reject(arrival, bundle.origin, 'credential-missing');
     // Charge only verified bundles, here and in `#rejectCredential`. Otherwise an attacker could exhaust the limit of an
     // origin by replaying its bundles.
     if (origin !== undefined) this.#chargeRateLimit(origin);
     const rejection = findRejectionReason('verified', pending, origin, this.#context);
     if (rejection !== null) return this.#reject(arrival, bundle.origin, rejection);
+    if (exceedsProgramRights(bundle, credential.facts)) return this.#reject(arrival, bundle.origin, 'not-for-programs');
     if (origin === undefined)
-      return this.#store(
-        this.#credentials.admit(bundle.origin, verified as VerifiedCredential, isHistorical),
-        pending,
-        null,
-      );
+      return this.#store(this.#credentials.admit(bundle.origin, credential, isHistorical), pending, null);
     const sameNumber = findBundleWithSameNumber(bundle, origin);
     if (sameNumber !== undefined) return this.#onSameNumber(origin, sameNumber.bundle, pending);
     // The origin was archived, or has lost its trust, while the signature was verified.

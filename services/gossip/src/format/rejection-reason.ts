@@ -25,6 +25,7 @@ export const rejectionReasons = [
   'overloaded',
   'own-identity',
   'revoked',
+  'not-for-programs',
 ] as const;
 
 /** An honest node checks these before it relays a bundle, so the sender broke the protocol. */

@@ -4,6 +4,7 @@ import { isNodeId, type NodeId } from './bytes.js';
 export type SpiffeId =
   | { readonly form: 'node'; readonly cluster: string; readonly nodeId: NodeId }
   | { readonly form: 'leaf'; readonly cluster: string; readonly name: string }
+  | { readonly form: 'program'; readonly cluster: string; readonly name: string }
   | { readonly form: 'shared'; readonly cluster: string }
   | { readonly form: 'gateway'; readonly cluster: string; readonly name: string };
 
@@ -26,8 +27,14 @@ export function parseSpiffeId(uri: string): SpiffeId | null {
     : [];
   if (!isClusterName(cluster) || rest.length > 0) return null;
   if (form === 'node') return isNodeId(name) ? { form, cluster, nodeId: name } : null;
-  if (form === 'leaf' || form === 'gateway') return leafName.test(name) ? { form, cluster, name } : null;
+  if (form === 'leaf' || form === 'program' || form === 'gateway')
+    return leafName.test(name) ? { form, cluster, name } : null;
   return uri === `spiffe://${cluster}/shared` ? { form: 'shared', cluster } : null;
+}
+
+/** Returns true for the verified URI of a program certificate. Admission asks for every bundle, so nothing is parsed. */
+export function isProgramCertificate({ cluster, uri }: { readonly cluster: string; readonly uri: string }): boolean {
+  return uri.startsWith('/program/', 'spiffe://'.length + cluster.length);
 }
 
 export function formatSpiffeId(id: SpiffeId): string {
@@ -35,6 +42,7 @@ export function formatSpiffeId(id: SpiffeId): string {
     case 'node':
       return `spiffe://${id.cluster}/node/${id.nodeId}`;
     case 'leaf':
+    case 'program':
     case 'gateway':
       return `spiffe://${id.cluster}/${id.form}/${id.name}`;
     case 'shared':

@@ -10,6 +10,7 @@ import { protocolCapabilities } from '../format/capabilities.js';
 import type { Answer, Question } from '../format/message.js';
 import { signingInputOfExchange } from '../format/exchange.js';
 import type { QuestionId } from '../input.js';
+import { isProgramCertificate } from '../format/spiffe-id.js';
 import { limits } from '../limits.js';
 import type { Context } from '../state/context.js';
 import type { Origin } from '../state/origin.js';
@@ -99,6 +100,8 @@ export class QuestionRelay {
     const origin = this.#context.origins.find(answer.origin, 0);
     const route = this.#routeOf(idOf(answer));
     if (origin?.isPresent !== true || route === undefined || !awaits(route, origin.id)) return;
+    // A program has no history to tell, and must not invent the past of a new node (PROTOCOL 3.8).
+    if (answer.payload.length > 0 && isProgramCertificate(origin.credential.facts)) return;
     // Otherwise one greedy asker could make a relay verify the answers of all its peers, only to drop them.
     if (route.back !== null && route.back.quota.answerBytes.available(this.#context.nowMs) < approximateBytes(answer))
       return this.#context.reportLimitReached('maxAnswerBytesPerSecond');

@@ -5,6 +5,7 @@ import {
   bundleOf,
   clusterTag,
   CoreRig,
+  credentialRecord,
   firstBundleOf,
   messagesOfType,
   sampleRecord,
@@ -91,6 +92,22 @@ it.each(['question', 'answer'] as const)(
     expect([rig.all('question-received').length, counts('answer')[0]]).toEqual([1, Number(type === 'answer')]);
   },
 );
+
+it('only the empty answer of a program passes', () => {
+  const { rig, toLeft, toRight } = relayRig();
+  const program = toyKey(31, 5);
+  const plain = rig.credentialFacts;
+  rig.credentialFacts = (bytes) => {
+    const facts = plain(bytes);
+    return facts && { ...facts, uri: `spiffe://${facts.cluster}/program/shop.orders-1` };
+  };
+  const records = [credentialRecord(program), sampleRecord()];
+  rig.push(toRight, [bundleOf(program, { sequence: 1, records })]);
+  rig.receive(toLeft, questionOf(left, 1));
+  const empty = signed(program, { ...answerOf(program, left, 1), payload: new Uint8Array() });
+  for (const answer of [answerOf(program, left, 1), empty]) rig.receive(toRight, answer);
+  expect(messagesOfType(rig, toLeft, 'answer')).toEqual([empty]);
+});
 
 it('a greedy member uses up only its own quota', () => {
   const { rig, toLeft } = relayRig();

@@ -33,10 +33,11 @@ beforeEach(() => {
 });
 afterEach(() => void vi.useRealTimers());
 
-async function start(): Promise<NetworkMemory> {
+async function start(mayDismiss = true): Promise<NetworkMemory> {
   const startedAtMs = Date.now();
   const clock = { now: () => ({ wallMs: Date.now(), monotonicMs: Date.now() - startedAtMs }) };
   const memory = new NetworkMemory({
+    mayDismiss: () => mayDismiss,
     longHistoryKinds,
     file: {
       read: (parse) => Promise.resolve(file === null ? null : parse(file)),
@@ -264,4 +265,10 @@ it.each([
   merge(memory, 'graft');
   await vi.advanceTimersByTimeAsync(1_000);
   expect(published().length > 0).toBe(isRepeated);
+});
+
+it('a member with a program certificate publishes no dismissal, which would cost it the whole bundle', async () => {
+  learn(0);
+  (await start(false)).dismiss([failed.id]);
+  expect(inputs.filter(({ type }) => type === 'records-submitted')).toEqual([]);
 });

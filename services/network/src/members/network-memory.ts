@@ -33,6 +33,8 @@ export interface NetworkMemoryOptions {
   readonly nodes: () => readonly { readonly id: NodeId; readonly state: MemberState }[];
   /** Absent nodes that nobody needs to expect. */
   readonly replacedOrRemoved: () => readonly NodeId[];
+  /** Returns false while this member has a program certificate, since no member would admit its dismissals. */
+  readonly mayDismiss: () => boolean;
   /** The current bundles of a node in the engine, newest first. */
   readonly bundlesOf: (id: NodeId) => readonly StoredBundle[];
   /** The application's kinds whose records are large, and are saved only if room is left. */
@@ -272,6 +274,7 @@ export class NetworkMemory {
   #publishDismissals(isUrgent = false): void {
     // Dismissals do not expire, since a node that was cut off for weeks still remembers the dismissed nodes.
     this.#dismissals = this.#dismissals.slice(-limits.maxDismissals);
+    if (!this.#options.mayDismiss()) return;
     const payload = encodeBundleReferences(this.#dismissals);
     this.#options.feed({ type: 'records-submitted', records: [{ kind: kinds.dismissals, payload, isUrgent }] });
   }

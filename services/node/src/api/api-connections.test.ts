@@ -36,6 +36,7 @@ describe('a client', () => {
 
   it.each([
     ['of another cluster', ['spiffe://sparrow/gateway/page']],
+    ['of a program', ['spiffe://starling/program/shop.orders-1']],
     ['with a malformed identity', ['https://starling/gateway/page']],
     ['with two URIs', ['spiffe://starling/gateway/a', 'spiffe://starling/gateway/b']],
   ])('%s is refused, for requests and streams', async (_what, uris) => {

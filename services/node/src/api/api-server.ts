@@ -164,8 +164,8 @@ function telemetryOnlyRefusals(view: NetworkReader): Audience['handlers'] {
 }
 
 /**
- * Accepts clients whose leaf certificate has exactly one URI, any SPIFFE id of this cluster. The TLS handshake has
- * verified the chain. Called for every request, since the certificate may expire while the connection is open.
+ * Accepts clients whose leaf certificate has exactly one URI, any SPIFFE id of this cluster but a program's. The TLS
+ * handshake has verified the chain. Called for every request, since the certificate may expire while the connection is open.
  */
 function clientCertificateProblem(socket: Socket, cluster: string, wallMs: number): ProblemError | null {
   const refuse = (detail: string) => new ProblemError('certificate-refused', detail);
@@ -180,5 +180,6 @@ function clientCertificateProblem(socket: Socket, cluster: string, wallMs: numbe
   const id = parseSpiffeId(soleUriOf(leaf) ?? '');
   if (id === null)
     return refuse('The certificate must contain exactly one URI, in a form listed in docs/PROTOCOL.md section 3.1.');
+  if (id.form === 'program') return refuse('The certificate of a program gives no access to the API.');
   return id.cluster === cluster ? null : refuse(`The certificate does not belong to the cluster "${cluster}".`);
 }

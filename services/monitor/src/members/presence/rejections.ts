@@ -34,6 +34,9 @@ const adviceByReason: Readonly<Record<RejectionReason, RejectionAdvice | null>> 
   'own-identity': lasting(
     'signed with the key of this node, but not created by it. This is normal after a restore from a backup. Otherwise a copy of its data directory is in use: stop it',
   ),
+  'not-for-programs': lasting(
+    'a program has signed a record that only a node may publish, such as a silence. The library never does so: treat that program as compromised',
+  ),
   'credential-malformed': lasting(`their credential cannot be read. Check the certificate of the sender. ${seeEvents}`),
   'credential-wrong-cluster': lasting(
     `their certificate belongs to another cluster. Correct the certificate or the seeds of the sender. ${seeEvents}`,
