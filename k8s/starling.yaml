@@ -863,7 +863,7 @@ spec:
         operations: [CREATE, DELETE]
         resources: [certificaterequests]
   matchConditions:
-    - name: by-a-node-or-to-our-issuer
+    - name: by-a-member-or-to-our-issuer
       expression: >-
         request.userInfo.username == 'system:serviceaccount:starling:starling'
         || (request.operation == 'CREATE' && object.spec.issuerRef.name.startsWith('starling-ca-')
@@ -872,39 +872,102 @@ spec:
   variables:
     - name: byNode
       expression: request.userInfo.username == 'system:serviceaccount:starling:starling'
+    - name: byMember
+      expression: variables.byNode
     - name: subject
       expression: "request.operation == 'DELETE' ? oldObject : object"
     - name: podName
       expression: "request.userInfo.?extra[?'authentication.kubernetes.io/pod-name'][?0].orValue('')"
     - name: podUid
       expression: "request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')"
+    - name: member
+      expression: "request.userInfo.username.split(':')[2] + '.' + variables.podName"
+    - name: namePrefix
+      expression: "(variables.byNode ? variables.podName : variables.member) + '-'"
+    - name: uri
+      expression: "'spiffe://starling/' + (variables.byNode ? 'leaf/' : 'program/') + variables.member"
+    - name: base64
+      expression: "'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/'"
+    - name: characters
+      expression: "'??????????|????????????????????? ??????????+?-?/0123456789???=???ABCDEFGHIJKLMNOPQRSTUVWXYZ??????abcdefghijklmnopqrstuvwxyz?????????????????????????????????????????????????????????????????????????????????????????????????????????????????????????????????????'"
+    - name: pem
+      expression: >-
+        size(object.spec.request) > 2048 || !string(object.spec.request).matches('^[A-Za-z0-9+/]+={0,2}$') ? '' :
+        string(object.spec.request).replace('=', 'A').findAll('....').map(g, variables.base64.indexOf(g.charAt(0)) * 262144 + variables.base64.indexOf(g.charAt(1)) * 4096 + variables.base64.indexOf(g.charAt(2)) * 64 + variables.base64.indexOf(g.charAt(3)))
+        .map(n, variables.characters.charAt(n / 65536) + variables.characters.charAt(n / 256 % 256) + variables.characters.charAt(n % 256)).join('')
+    - name: der
+      expression: >-
+        !variables.pem.matches('^-----BEGIN CERTIFICATE REQUEST-----[|][A-Za-z0-9+/|]+={0,2}[|]-----END CERTIFICATE REQUEST-----[|?]{0,3}$') ? '' :
+        variables.pem.split('-----')[2].replace('|', '').replace('=', 'A').findAll('....').map(g, variables.base64.indexOf(g.charAt(0)) * 262144 + variables.base64.indexOf(g.charAt(1)) * 4096 + variables.base64.indexOf(g.charAt(2)) * 64 + variables.base64.indexOf(g.charAt(3)))
+        .map(n, '%x'.format([n + 16777216]).substring(1)).join('')
+    # The expected attributes in hexadecimal, from the URI outwards. Each step gives its content a tag and a length.
+    - name: uriName
+      expression: >-
+        ['%x'.format([variables.uri])]
+        .map(c, '86' + (size(c) < 256 ? '' : size(c) < 512 ? '81' : '820') + (size(c) < 32 ? '0' : '') + '%x'.format([size(c) / 2]) + c)[0]
+    - name: names
+      expression: >-
+        [variables.uriName]
+        .map(c, '30' + (size(c) < 256 ? '' : size(c) < 512 ? '81' : '820') + (size(c) < 32 ? '0' : '') + '%x'.format([size(c) / 2]) + c)[0]
+    - name: namesValue
+      expression: >-
+        [variables.names]
+        .map(c, '04' + (size(c) < 256 ? '' : size(c) < 512 ? '81' : '820') + (size(c) < 32 ? '0' : '') + '%x'.format([size(c) / 2]) + c)[0]
+    - name: namesExtension
+      expression: >-
+        ['0603551d110101ff' + variables.namesValue]
+        .map(c, '30' + (size(c) < 256 ? '' : size(c) < 512 ? '81' : '820') + (size(c) < 32 ? '0' : '') + '%x'.format([size(c) / 2]) + c)[0]
+    - name: extensions
+      expression: >-
+        [variables.namesExtension + '300e0603551d0f0101ff040403020780' + '301d0603551d250416301406082b0601050507030106082b06010505070302']
+        .map(c, '30' + (size(c) < 256 ? '' : size(c) < 512 ? '81' : '820') + (size(c) < 32 ? '0' : '') + '%x'.format([size(c) / 2]) + c)[0]
+    - name: attributeValues
+      expression: >-
+        [variables.extensions]
+        .map(c, '31' + (size(c) < 256 ? '' : size(c) < 512 ? '81' : '820') + (size(c) < 32 ? '0' : '') + '%x'.format([size(c) / 2]) + c)[0]
+    - name: attribute
+      expression: >-
+        ['06092a864886f70d01090e' + variables.attributeValues]
+        .map(c, '30' + (size(c) < 256 ? '' : size(c) < 512 ? '81' : '820') + (size(c) < 32 ? '0' : '') + '%x'.format([size(c) / 2]) + c)[0]
+    - name: attributes
+      expression: >-
+        [variables.attribute]
+        .map(c, 'a0' + (size(c) < 256 ? '' : size(c) < 512 ? '81' : '820') + (size(c) < 32 ? '0' : '') + '%x'.format([size(c) / 2]) + c)[0]
+    - name: isForUri
+      expression: >-
+        variables.der.matches('^(30(81..|82....)){2}0201003000'
+        + '3059301306072a8648ce3d020106082a8648ce3d03010703420004.{128}' + variables.attributes)
   validations:
-    - expression: "variables.byNode || request.userInfo.username in ['system:serviceaccount:cert-manager:cert-manager']"
+    - expression: "variables.byMember || request.userInfo.username in ['system:serviceaccount:cert-manager:cert-manager']"
       message: only the nodes and cert-manager itself may ask this authority
       # cert-manager shows this message in an event of the Certificate.
       messageExpression: "'only the nodes and cert-manager itself may ask this authority; ' + request.userInfo.username + ' is not in certificates.admissionPolicy.trustedRequesters'"
       reason: Forbidden
-    - expression: "!variables.byNode || variables.podName != ''"
+    - expression: "!variables.byMember || variables.podName != ''"
       message: the token belongs to no pod
       reason: Forbidden
     # The rest of the name has no hyphen, so starling-1 cannot pass for starling-1-0.
-    - expression: "!variables.byNode || (variables.subject.metadata.name.startsWith(variables.podName + '-') && variables.subject.metadata.name.substring(size(variables.podName) + 1).matches('^[a-z0-9]{1,16}$'))"
-      message: the name must be the pod's own name, a hyphen and at most 16 letters or digits
+    - expression: "!variables.byMember || (variables.subject.metadata.name.startsWith(variables.namePrefix) && variables.subject.metadata.name.substring(size(variables.namePrefix)).matches('^[a-z0-9]{1,16}$'))"
+      message: the name must be the pod's own name (NAMESPACE.POD for a program), a hyphen and at most 16 letters or digits
       reason: Forbidden
     - expression: "!variables.byNode || request.operation == 'DELETE' || (has(object.metadata.ownerReferences) && object.metadata.ownerReferences.size() == 1 && object.metadata.ownerReferences[0].kind == 'Pod' && object.metadata.ownerReferences[0].uid == variables.podUid)"
       message: the request must be owned by the pod that makes it
       reason: Forbidden
-    - expression: "!variables.byNode || request.operation == 'DELETE' || (has(object.spec.usages) && object.spec.usages == ['digital signature', 'server auth', 'client auth'])"
+    - expression: "!variables.byMember || request.operation == 'DELETE' || (has(object.spec.usages) && object.spec.usages == ['digital signature', 'server auth', 'client auth'])"
       message: the usages must be digital signature, server auth, client auth
       reason: Forbidden
-    - expression: "!variables.byNode || request.operation == 'DELETE' || !has(object.spec.isCA) || !object.spec.isCA"
-      message: a node may not be an authority
+    - expression: "!variables.byMember || request.operation == 'DELETE' || !has(object.spec.isCA) || !object.spec.isCA"
+      message: a pod may not be an authority
       reason: Forbidden
-    - expression: "!variables.byNode || request.operation == 'DELETE' || (has(object.spec.duration) && duration(object.spec.duration) <= duration('720h'))"
+    - expression: "!variables.byMember || request.operation == 'DELETE' || (has(object.spec.duration) && duration(object.spec.duration) <= duration('720h'))"
       message: the duration must be given and be at most 720h
       reason: Forbidden
-    - expression: "!variables.byNode || request.operation == 'DELETE' || (object.spec.issuerRef.name == 'starling-ca-a' && has(object.spec.issuerRef.kind) && object.spec.issuerRef.kind == 'Issuer' && has(object.spec.issuerRef.group) && object.spec.issuerRef.group == 'cert-manager.io')"
+    - expression: "!variables.byMember || request.operation == 'DELETE' || (object.spec.issuerRef.name == 'starling-ca-a' && has(object.spec.issuerRef.kind) && object.spec.issuerRef.kind == 'Issuer' && has(object.spec.issuerRef.group) && object.spec.issuerRef.group == 'cert-manager.io')"
       message: the issuer must be Issuer starling-ca-a
+      reason: Forbidden
+    - expression: "!variables.byMember || request.operation == 'DELETE' || variables.isForUri"
+      message: the signing request must name only the pod that makes it
+      messageExpression: "'the signing request must name only ' + variables.uri"
       reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1

@@ -46,6 +46,9 @@ clusterDomain: cluster.local
 # -- The policy of all nodes, as in docs/alert/policy.md: an object, or the text of a policy file. A change restarts no pod
 policy: {}
 
+# -- Service accounts whose pods may join the network as programs, each as `NAMESPACE/NAME` (docs/network/kubernetes.md). A program reads all records
+programs: []
+
 image:
   # -- Registry of both images; `global.imageRegistry` overrides it
   registry: localhost

@@ -1,5 +1,6 @@
 # Every switch on, with a fixed set of nodes.
 commonLabels: { team: observability }
+programs: [shop/orders]
 node:
   kind: StatefulSet
   connectionRatio: 0.3

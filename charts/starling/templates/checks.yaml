@@ -18,6 +18,12 @@
 {{- if and (not (include "starling.authority" .)) (not (or $trust.bundle $trust.configMap $trust.secret.name)) -}}
 {{- fail "certificates.trust: without the private authority of the chart, set the root of the certificates (bundle, configMap or secret)" -}}
 {{- end -}}
+{{- if and .Values.programs (not (and (eq $c.mode "request") $c.admissionPolicy.enabled)) -}}
+{{- fail "programs: set certificates.mode=request and certificates.admissionPolicy.enabled=true; only the admission policy keeps a program from requesting the certificate of a node" -}}
+{{- end -}}
+{{- if and .Values.programs $trust.secret.name -}}
+{{- fail "programs: a program would have to read the whole Secret of certificates.trust.secret; give that root as certificates.trust.bundle or certificates.trust.configMap" -}}
+{{- end -}}
 {{- if and (eq (toString .Values.serviceAccount.mountToken) "false") (include "starling.needsToken" .) -}}
 {{- fail "serviceAccount.mountToken: certificates.mode=request and discovery.endpointSlices need the token; choose another mode and the discovery by DNS, or remove this value" -}}
 {{- end -}}

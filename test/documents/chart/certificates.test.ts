@@ -272,3 +272,23 @@ describe.skipIf(helmSkipReason !== '')(`admission policy for the authority${helm
     });
   });
 });
+
+describe.skipIf(helmSkipReason !== '')(`admitted programs${helmSkipReason}`, () => {
+  const admitted = ['--set', 'programs={shop/orders}'];
+
+  it('can read the anchors of the roots, and no other Secret', () => {
+    const role = findObject(objects([...admitted, ...variant('root-rotation')]), 'Role', 'starling-programs');
+    const rules = role['rules'] as { resources: string[] }[];
+    expect(rules.filter(({ resources }) => resources.includes('secrets'))).toMatchObject([
+      { resourceNames: ['starling-anchor-a', 'starling-anchor-b'], verbs: ['get'] },
+    ]);
+  });
+
+  it.each([
+    ['certificates.admissionPolicy.enabled=false', 'only the admission policy keeps a program'],
+    ['certificates.mode=shared', 'set certificates.mode=request'],
+    ['certificates.trust.secret.name=platform', 'would have to read the whole Secret'],
+  ])('are refused with %s', (value, message) => {
+    expect(() => objects([...admitted, '--set', value])).toThrow(message);
+  });
+});

@@ -1,26 +1,17 @@
-/** An attacker in a pod requests certificates: the admission policies refuse foreign names, and names that they cannot see do no harm. */
-import { X509Certificate } from 'node:crypto';
-import type { NodeDetail } from '@starling/contract';
-import { clusterTagOf, makeCredential, verifyCredential } from '@starling/network';
+/** An attacker in a pod requests certificates: the admission policies refuse all but the pod's own certificate. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { TrustedRoots } from '../../../services/runtime/src/certificates/trusted-roots.js';
 import { manifestOf } from '../../../services/network/src/certificates/request/submission.js';
 import { makeSigningRequest } from '../../../services/network/src/certificates/request/request.js';
 import { kubectl, nodePods, run } from './support/kubectl.js';
 import { asPod, type ApiCallResult, type Call } from './support/pod-token.js';
-import { portForward } from './support/port-forward.js';
 import {
   createNamespace,
   install,
-  metricOf,
   release,
   removeNamespace,
   waitForRollout,
-  nodesSeenBy,
   waitForNetwork,
 } from './support/release.js';
-import { waitUntil } from './support/wait-until.js';
-import { aliveNodes } from './support/visualizer.js';
 
 const namespace = 'starling-admission';
 const collection = `/apis/cert-manager.io/v1/namespaces/${namespace}/certificaterequests`;
@@ -107,7 +98,7 @@ describe('with the token of a pod', () => {
       (asked) => void delete asked.metadata.ownerReferences,
       'the request must be owned by the pod that makes it',
     ],
-    ['an authority', (asked) => void (asked.spec['isCA'] = true), 'a node may not be an authority'],
+    ['an authority', (asked) => void (asked.spec['isCA'] = true), 'a pod may not be an authority'],
     [
       'other usages',
       (asked) => void (asked.spec['usages'] = ['digital signature', 'server auth', 'client auth', 'cert sign']),
@@ -141,6 +132,20 @@ describe('with the token of a pod', () => {
   });
   it.each(refusals.map(([title, , message], i) => ({ title, message, i })))('$title is refused', ({ message, i }) => {
     expect(answers[i]).toMatchObject({ code: 403, message: expect.stringContaining(message) });
+  });
+
+  it.each([
+    `leaf/${namespace}.${victim}`,
+    `gateway/${namespace}.${release}`,
+    `program/${namespace}.${intruder}`,
+    `node/${'0'.repeat(64)}`,
+    'shared',
+  ])('the name %s inside the signing request is refused', async (name) => {
+    const body = await manifest(undefined, `spiffe://starling/${name}`);
+    expect(await askAs(intruder, { method: 'POST', path: collection, body })).toMatchObject({
+      code: 403,
+      message: expect.stringContaining(`must name only spiffe://starling/leaf/${namespace}.${intruder}`),
+    });
   });
 
   it("another pod's request cannot be removed", async () => {
@@ -336,144 +341,5 @@ describe('an account that may create Certificates and Issuers, but not read Secr
     };
     for (const object of [rootB, anchorB, issuerB])
       await kubectl(['create', '--dry-run=server', '--filename', '-'], JSON.stringify(object));
-  });
-});
-
-/** In the intruder's pod, beside its node: another one under the victim's name, with the certificate in a directory; it ends by itself. */
-const startRogue = (
-  directory: string,
-  port: number,
-) => `STARLING_NAME=${victim} STARLING_CERTIFICATES=files STARLING_CERTIFICATE_DIR=${directory} STARLING_DATA_DIR=${directory}/data \\
-  STARLING_LISTEN=0.0.0.0:${port} STARLING_API_LISTEN=127.0.0.1:${port + 1} STARLING_METRICS_LISTEN=127.0.0.1:${port + 2} \\
-  timeout 15 node services/node/dist/main.js`;
-
-interface Obtained {
-  readonly chainPem: string;
-  readonly keyPem: string;
-}
-
-/** Has a leaf of this URI issued to the intruder's pod and puts it, with its key, into a directory there. */
-async function obtain(uri: string, directory: string): Promise<Obtained> {
-  const { keyPem, signingRequestPem } = await makeSigningRequest(uri);
-  const body = await manifest(
-    (asked) => void (asked.spec['request'] = Buffer.from(signingRequestPem).toString('base64')),
-    uri,
-  );
-  expect(await askAs(intruder, { method: 'POST', path: collection, body })).toMatchObject({ code: 201 });
-  let certificate = '';
-  await waitUntil('no policy can see the name, so cert-manager issues it', async () => {
-    certificate =
-      (await askAs(intruder, { method: 'GET', path: `${collection}/${body.metadata.name}` })).certificate ?? '';
-    return certificate === '' ? 'not issued' : null;
-  });
-  const chainPem = Buffer.from(certificate, 'base64').toString();
-  const files = { 'tls.crt': chainPem, 'tls.key': keyPem };
-  const write = `fs.mkdirSync('${directory}'); for (const [name, text] of Object.entries(JSON.parse(fs.readFileSync(0, 'utf8')))) fs.writeFileSync('${directory}/' + name, text, { mode: 0o600 })`;
-  await kubectl(
-    ['--namespace', namespace, 'exec', '--stdin', intruder, '--', 'node', '--eval', write],
-    JSON.stringify(files),
-  );
-  return { chainPem, keyPem };
-}
-
-describe('a foreign name inside the signing request, which no policy can see', () => {
-  it("with another pod's name: the attacker joins as a new node, and the other node keeps its identity", async () => {
-    const uri = `spiffe://starling/leaf/${namespace}.${victim}`;
-    await obtain(uri, '/tmp/named');
-    const forward = await portForward(namespace, `svc/${release}-ui`, 8080);
-    const victimId = (await nodesSeenBy(namespace, victim)).find(({ name }) => name === victim)?.id;
-    let before: readonly NodeDetail[] = [];
-    await waitUntil('the visualizer shows both', async () =>
-      (before = await aliveNodes(forward)).length === 2 ? null : `${before.length} nodes`,
-    );
-    const rogue = run('kubectl', [
-      '--namespace',
-      namespace,
-      'exec',
-      intruder,
-      '--',
-      'sh',
-      '-c',
-      startRogue('/tmp/named', 9750),
-    ]);
-    try {
-      let now: readonly NodeDetail[] = [];
-      await waitUntil(
-        'the rogue joins',
-        async () => ((now = await aliveNodes(forward)).length === 3 ? null : now.map(({ name }) => name).join()),
-        20_000,
-      );
-      const known = new Set(before.map(({ id }) => id));
-      const joined = now.find(({ id }) => !known.has(id));
-      const own = now.find(({ id }) => id === victimId);
-      expect(joined?.certificate?.uri).toBe(uri);
-      expect(own?.certificate?.fingerprint).toBe(before.find(({ id }) => id === victimId)?.certificate?.fingerprint);
-      expect(own?.certificate?.fingerprint).not.toBe(joined?.certificate?.fingerprint);
-      expect([own?.equivocated, own?.incarnation]).toEqual([
-        false,
-        before.find(({ id }) => id === victimId)?.incarnation,
-      ]);
-      expect(await metricOf(namespace, victim, 'starling_identity_conflicts_total')).toBe(0);
-    } finally {
-      await rogue;
-      forward.close();
-    }
-  });
-
-  it('with the shared name: the attacker starts, and every node refuses it', async () => {
-    const known = new Set((await nodesSeenBy(namespace, victim)).map(({ id }) => id));
-    await obtain('spiffe://starling/shared', '/tmp/shared');
-    const { status } = await run('kubectl', [
-      '--namespace',
-      namespace,
-      'exec',
-      intruder,
-      '--',
-      'sh',
-      '-c',
-      startRogue('/tmp/shared', 9770),
-    ]);
-    expect(status, 'it ran until its time was over').toBe(124);
-    expect((await nodesSeenBy(namespace, victim)).filter(({ id }) => !known.has(id))).toEqual([]);
-  });
-
-  it("with another node's id: no node starts with it, and no peer accepts it", async () => {
-    const victimId =
-      (await nodesSeenBy(namespace, victim)).find(({ name, state }) => name === victim && state === 'alive')?.id ?? '';
-    const obtained = await obtain(`spiffe://starling/node/${victimId}`, '/tmp/identified');
-    const { status, stderr } = await run('kubectl', [
-      '--namespace',
-      namespace,
-      'exec',
-      intruder,
-      '--',
-      'sh',
-      '-c',
-      startRogue('/tmp/identified', 9760),
-    ]);
-    expect(status).toBe(78);
-    expect(stderr).toContain(victimId);
-    const clusterTag = clusterTagOf('starling');
-    const rootPem = Buffer.from(
-      await kubectl([
-        '--namespace',
-        namespace,
-        'get',
-        'secret',
-        `${release}-anchor-a`,
-        '--output',
-        'jsonpath={.data.ca\\.crt}',
-      ]),
-      'base64',
-    ).toString();
-    const judged = (nodeId: string) =>
-      verifyCredential(makeCredential({ ...obtained, clusterTag, nodeId }), {
-        roots: new TrustedRoots([new X509Certificate(rootPem)]),
-        cluster: 'starling',
-        clusterTag,
-        acceptsShared: false,
-        wallMs: Date.now(),
-      });
-    expect(judged('0'.repeat(64))).toEqual({ ok: false, reason: 'wrong-node' });
   });
 });

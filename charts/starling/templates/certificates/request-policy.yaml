@@ -6,6 +6,11 @@
 {{- $policies := list (dict
   "name" "nodes" "users" (list $nodes) "issuer" (include "starling.issuer" . | fromYaml) "duration" (include "starling.certificateDuration" .)
   "allowed" (dict "uris" (dict "values" (list (printf "%sleaf/*" $uris))) "usages" (list "digital signature" "server auth" "client auth"))) }}
+{{- range $index, $user := include "starling.programUsers" . | fromJsonArray }}
+{{- $policies = append $policies (dict
+  "name" (printf "program-%d" $index) "users" (list $user) "issuer" (include "starling.issuer" $ | fromYaml) "duration" (include "starling.certificateDuration" $)
+  "allowed" (dict "uris" (dict "values" (list (printf "%sprogram/%s.*" $uris (index (splitList ":" $user) 2)))) "usages" (list "digital signature" "server auth" "client auth"))) }}
+{{- end }}
 {{- if .Values.certificates.issuer.create }}
 {{- /* cert-manager requests the certificates of roots, anchors and the visualizer. */ -}}
 {{- $policies = append $policies (dict

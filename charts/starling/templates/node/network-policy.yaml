@@ -23,6 +23,9 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "starling.selector" (list . "node") | nindent 14 }}
+        {{- if .Values.programs }}
+        {{- include "starling.programPeer" . | nindent 8 }}
+        {{- end }}
         {{- with $policy.gossipFrom }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -60,6 +63,9 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "starling.selector" (list . "node") | nindent 14 }}
+        {{- if .Values.programs }}
+        {{- include "starling.programPeer" . | nindent 8 }}
+        {{- end }}
         {{- with $policy.gossipTo }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
