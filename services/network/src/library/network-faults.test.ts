@@ -2,7 +2,7 @@ import type { EngineEvent } from '@starling/gossip';
 import { expect, it } from 'vitest';
 import { watchNetworkFaults } from './network-faults.js';
 
-const failed: EngineEvent = { type: 'dial-failed', address: '192.0.2.1:9740', reason: 'no answer' };
+const failed = { type: 'dial-failed', address: '192.0.2.1:9740', reason: 'no answer' } as const;
 const up = (connection: number): EngineEvent => ({
   type: 'peer-up',
   connection,
@@ -43,4 +43,12 @@ it('a dead seed is no fault while a peer is connected, but each loss of the last
     [95, failed],
   );
   expect(errors.map((error) => Number.parseInt(error))).toEqual([61, 95]);
+});
+
+it('replicas that share a certificate are told that each pod needs its own, among themselves and beside a node', () => {
+  const advice = expect.stringContaining('Each pod or process needs a certificate of its own');
+  expect(play([11, { ...failed, reason: 'certificate refused: ourselves' }])).toEqual([advice]);
+  const reason = 'closed by the other side: its certificate belongs to another node';
+  const refused: EngineEvent = { type: 'peer-down', connection: 1, peer: 'a', reason };
+  expect(play([1, up(1)], [1, refused], [2, up(1)], [2, refused])).toEqual([advice]);
 });
