@@ -365,6 +365,7 @@ export const stages = [
       },
       { env: { STARLING_TEST_HELM: '3' }, files: ['test/documents/chart/'] },
       { files: [`${kubernetes}/telemetry-only.test.ts`] },
+      { files: [`${kubernetes}/programs.test.ts`] },
       // This file cuts the power of a machine, and uses both versions of Helm.
       { files: [`${kubernetes}/manual.test.ts`] },
     ],

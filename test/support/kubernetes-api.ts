@@ -25,6 +25,7 @@ interface Change {
 /** By the last part of the path of their collection. */
 const kinds: Readonly<Record<string, string>> = {
   certificaterequests: 'CertificateRequest',
+  configmaps: 'ConfigMap',
   daemonsets: 'DaemonSet',
   cronjobs: 'CronJob',
   deployments: 'Deployment',

@@ -36,7 +36,6 @@ export type RefreshResult =
   | { readonly type: 'failed'; readonly error: Error };
 
 export interface SourceOptions {
-  readonly trustDir: string;
   readonly cluster: string;
   readonly nodeId: NodeId;
   /** Milliseconds since 1970 UTC. */

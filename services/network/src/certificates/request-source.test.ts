@@ -2,6 +2,7 @@ import 'reflect-metadata';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { readRoots } from '@starling/runtime/certificates';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type TestAuthority, createTestAuthority, serverAuth } from '../../../../test/support/authority.js';
 import { StateFile } from '../storage/state-file.js';
@@ -46,7 +47,7 @@ function open(
       issuer: { group: 'cert-manager.io', kind: 'Issuer', name: 'starling-ca-a' },
       durationMs: 60 * minuteMs,
     },
-    trustDir,
+    readRoots: () => readRoots(trustDir),
     cluster: 'starling',
     nodeId: 'ab'.repeat(32),
     wallMs: () => wallMs,

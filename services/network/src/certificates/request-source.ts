@@ -1,10 +1,7 @@
-/**
- * A leaf of this pod's own from cert-manager, renewed in time (docs/operate/certificates.md). The roots come
- * from a directory.
- */
+/** A leaf of this pod's own from cert-manager, renewed in time (docs/operate/certificates.md). */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@starling/gossip';
-import { parseCertificates, readRoots, RecentRoots, TrustedRoots } from '@starling/runtime/certificates';
+import { parseCertificates, RecentRoots, TrustedRoots } from '@starling/runtime/certificates';
 import type { StoredFile } from '@starling/runtime';
 import {
   type CertificateSource,
@@ -23,7 +20,12 @@ import {
 import { readSavedCertificate, saveCertificate } from './saved-certificate.js';
 
 export interface RequestSourceOptions extends SourceOptions {
-  readonly request: Pick<RequestOptions, 'pod' | 'podUid' | 'namespace' | 'issuer' | 'durationMs' | 'commonName'>;
+  readonly request: Pick<
+    RequestOptions,
+    'pod' | 'podUid' | 'namespace' | 'issuerNamespace' | 'issuer' | 'durationMs' | 'commonName'
+  >;
+  /** Returns the present roots. Every refresh calls this function. */
+  readonly readRoots: () => Promise<TrustedRoots>;
   /** Keeps the certificate across restarts. */
   readonly file?: StoredFile;
   readonly submit: RequestOptions['submit'];
@@ -44,7 +46,7 @@ const pollMs = 1_000;
 
 /** @throws CertificateError if the first request fails or the roots are missing: Kubernetes then restarts the pod */
 export async function openRequestSource(options: RequestSourceOptions): Promise<CertificateSource> {
-  const { request, trustDir, cluster, wallMs, random, submit, signal, replaceAnchor, renewalMs = 20_000 } = options;
+  const { request, readRoots, cluster, wallMs, random, submit, signal, replaceAnchor, renewalMs = 20_000 } = options;
   const { issuer, namespace, pod, podUid, durationMs, commonName } = request;
   const { file } = options;
   const requestKey = JSON.stringify([podUid, issuer, durationMs, commonName]);
@@ -74,11 +76,11 @@ export async function openRequestSource(options: RequestSourceOptions): Promise<
   /** The issuer may have a new root that is not in the directory. The first certificate waits for it; a renewal comes later. */
   const awaitRoot = async (answer: IssuedCertificate): Promise<void> => {
     const isCurrent = (roots: TrustedRoots) => roots.verifyChain(chainOf(answer)).ok;
-    if (replaceAnchor === undefined || isCurrent(await readRoots(trustDir))) return;
+    if (replaceAnchor === undefined || isCurrent(await readRoots())) return;
     await replaceAnchor((rootPem) => isCurrent(new TrustedRoots(parseCertificates(rootPem) ?? [])));
     if (issued !== null) throw new RootReplacedError();
     const deadlineMs = performance.now() + 2 * updateMs;
-    while (!isCurrent(await readRoots(trustDir)) && performance.now() < deadlineMs)
+    while (!isCurrent(await readRoots()) && performance.now() < deadlineMs)
       await sleep(pollMs, undefined, signal && { signal });
   };
 
@@ -107,7 +109,7 @@ export async function openRequestSource(options: RequestSourceOptions): Promise<
     saved = null;
     if (candidate === null) return null;
     try {
-      const certificates = check(candidate, await readRoots(trustDir), true);
+      const certificates = check(candidate, await readRoots(), true);
       issued = candidate;
       nextRequestMs = candidate.request === requestKey ? renewAtMs(certificates, random) : 0;
       return certificates;
@@ -118,7 +120,7 @@ export async function openRequestSource(options: RequestSourceOptions): Promise<
 
   const renewIfDue = async (): Promise<NodeCertificates> => {
     const chain = issued === null ? [] : chainOf(issued);
-    const present = await readRoots(trustDir);
+    const present = await readRoots();
     const trusted = recentRoots.extend(present, chain);
     if (issued !== null && !isRootReplaced && !present.verifyChain(chain).ok) {
       isRootReplaced = true;
@@ -126,7 +128,7 @@ export async function openRequestSource(options: RequestSourceOptions): Promise<
     }
     if (issued !== null && wallMs() < nextRequestMs) return check(issued, trusted);
     try {
-      const readTrusted = async () => recentRoots.extend(await readRoots(trustDir), chain);
+      const readTrusted = async () => recentRoots.extend(await readRoots(), chain);
       const next = await receive(readTrusted);
       if (next === issued) return check(next, trusted);
       await awaitRoot(next);
@@ -157,7 +159,7 @@ export async function openRequestSource(options: RequestSourceOptions): Promise<
   // A start needs the roots, and either the saved certificate or a new one. It does not know the roots that were removed.
   return createCertificateSource(load, async (loadError) => {
     if (loadError === null && !hasRequestFailed) return;
-    const present = await readRoots(trustDir);
+    const present = await readRoots();
     if (hasRequestFailed && issued !== null) check(issued, present, true);
   });
 }

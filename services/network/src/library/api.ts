@@ -1,5 +1,11 @@
 /** The types of `starling-telemetry/network`. They are published, so this file imports nothing. */
 
+/** A release of the Helm chart, as `helm list` shows it. */
+export interface KubernetesRelease {
+  readonly namespace: string;
+  readonly release: string;
+}
+
 /** Each option replaces the setting of the same name in the folder `dir`. */
 export interface NetworkOptions {
   /**
@@ -7,6 +13,12 @@ export interface NetworkOptions {
    * Without a folder, pass `certificateDir`, `trustDir` and `dataDir`.
    */
   readonly dir?: string | undefined;
+  /**
+   * Joins the network of this release from a pod, in place of `dir`, and needs `dataDir`. The pod gets the seeds, the roots
+   * and a certificate of its own from the release, and is `ephemeral` by default. The chart's value `programs` must list
+   * the pod's service account.
+   */
+  readonly kubernetes?: KubernetesRelease | undefined;
   /** The address for gossip, UDP and TCP. By default `0.0.0.0:9740`. */
   readonly listen?: string | undefined;
   /** Where to find other members, each as `host:port`. All addresses of a name are used. */
@@ -78,6 +90,8 @@ export interface MetricRegistry {
 export interface Network {
   /** The id of this member. */
   readonly id: string;
+  /** The `host:port` on which this member listens. For port 0, the address has the port that the system has chosen. */
+  readonly address: string;
   /**
    * Resolves when `members()` has every running member. A seed that meets nobody has joined after two seconds. Any other
    * member waits until it reaches the network. The promise rejects if the network stops first.

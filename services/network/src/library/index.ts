@@ -5,6 +5,7 @@
  * library takes over no part of its process: it installs no signal handler, sets no flag of V8, and writes no output.
  */
 import { openFilesSource } from '../certificates/certificate-source.js';
+import { certificateFile } from '../certificates/saved-certificate.js';
 import { createRandom, systemClock, systemScheduler } from '../clock.js';
 import { type Identity, openIdentity } from '../identity/identity.js';
 import { IdentityError } from '../identity/identity-error.js';
@@ -15,8 +16,9 @@ import { StateFile } from '../storage/state-file.js';
 import { requestIncrementalCollection } from '../transport/native-memory.js';
 import type { Network, NetworkOptions, TestMembers, TestNetworkOptions } from './api.js';
 import { type ErrorListener, isolated, logTo } from './error-listener.js';
+import type { Pod } from './pod.js';
 import { type RunningProgram, startProgram } from './program.js';
-import { type ProgramSettings, readProgramSettings } from './program-settings.js';
+import { checkOptions, type ProgramSettings, readProgramSettings } from './program-settings.js';
 import { tcpFallbackError } from './tcp-fallback.js';
 import { version } from './version.js';
 
@@ -26,25 +28,40 @@ export type * from './api.js';
  * Joins the network. The promise resolves when this member listens, and the other members appear a moment later. It rejects
  * with an error that names the cause, such as a wrong folder, a busy port, or a folder that another process uses.
  */
-export async function startNetwork(options: NetworkOptions): Promise<Network> {
-  const settings = readProgramSettings({ ...options });
+export async function startNetwork(given: NetworkOptions): Promise<Network> {
+  const options = { ...given };
+  checkOptions(options);
+  const pod = options.kubernetes === undefined ? null : await (await import('./pod.js')).openPod(options.kubernetes);
+  const settings = readProgramSettings(options, pod?.options);
   const onError = isolated(options.onError);
   for (const warning of settings.warnings) onError(new Error(warning));
   const identity = await openOwnIdentity(settings, onError);
   const fatal = new AbortController();
+  const stopped = new AbortController();
+  const release = (): Promise<void> => {
+    stopped.abort();
+    return identity.release();
+  };
   try {
-    const resources = await openResources(settings, identity, onError, (error) => fatal.abort(error));
+    const resources = await openResources({
+      settings,
+      identity,
+      pod,
+      stopped: stopped.signal,
+      onError,
+      onFatalError: (error) => fatal.abort(error),
+    });
     const program = await startProgram(resources, {
       version,
       operatorKeys: settings.operatorKeys,
       isReplica: settings.isReplica,
       onError,
     });
-    if (!fatal.signal.aborted) return toNetwork(program, resources, fatal.signal, onError);
+    if (!fatal.signal.aborted) return toNetwork(program, resources, { fatal: fatal.signal, release, onError });
     await program.stop();
     throw fatal.signal.reason as Error;
   } catch (error) {
-    await identity.release();
+    await release();
     throw error;
   }
 }
@@ -72,22 +89,27 @@ async function openOwnIdentity({ dataDir }: ProgramSettings, onError: ErrorListe
   }
 }
 
-async function openResources(
-  settings: ProgramSettings,
-  identity: Identity,
-  onError: ErrorListener,
-  onFatalError: ErrorListener,
-): Promise<MemberResources> {
+interface ResourceOptions {
+  readonly settings: ProgramSettings;
+  readonly identity: Identity;
+  readonly pod: Pod | null;
+  readonly stopped: AbortSignal;
+  readonly onError: ErrorListener;
+  readonly onFatalError: ErrorListener;
+}
+
+async function openResources(options: ResourceOptions): Promise<MemberResources> {
+  const { settings, identity, pod, stopped, onError, onFatalError } = options;
   const log = logTo(onError);
   const checkQuicCertificates = await loadCertificateCheck(settings.transport, (reason) =>
     onError(tcpFallbackError(reason)),
   );
-  const certificates = await openFilesSource({
-    ...settings,
-    nodeId: identity.nodeId,
-    wallMs: Date.now,
-    checkQuicCertificates,
-  });
+  const storage: MemberResources['storage'] = (file) => new StateFile({ ...file, dataDir: settings.dataDir, log });
+  const random = createRandom();
+  const source = { cluster: settings.cluster, nodeId: identity.nodeId, wallMs: Date.now, checkQuicCertificates };
+  const certificates = await (pod === null
+    ? openFilesSource({ ...settings, ...source })
+    : pod.openCertificates({ ...source, file: storage(certificateFile), random, signal: stopped, onError }));
   return {
     settings,
     identity,
@@ -98,26 +120,32 @@ async function openResources(
         certificates,
         revoked,
       ),
-    storage: (file) => new StateFile({ ...file, dataDir: settings.dataDir, log }),
+    storage,
     clock: systemClock,
     scheduler: systemScheduler,
-    random: createRandom(),
+    random,
     log,
     onFatalError,
   };
+}
+
+interface StopOptions {
+  readonly fatal: AbortSignal;
+  /** Releases the folder, and ends a certificate request that waits. */
+  readonly release: () => Promise<void>;
+  readonly onError: ErrorListener;
 }
 
 /** Stops the program after a fatal error or `starling leave`, and releases the folder at every stop. */
 function toNetwork(
   program: RunningProgram,
   resources: MemberResources,
-  fatal: AbortSignal,
-  onError: ErrorListener,
+  { fatal, release, onError }: StopOptions,
 ): Network {
   let stopping: Promise<void> | null = null;
   const stop = (): Promise<void> => {
     endWatch();
-    return (stopping ??= program.stop().finally(resources.identity.release));
+    return (stopping ??= program.stop().finally(release));
   };
   const stopBecause = (cause: Error): void => {
     onError(new Error(`The network has stopped: ${cause.message}`, { cause }));

@@ -12,6 +12,7 @@ import type { NetworkOptions } from './api.js';
 import { checkLabels } from './own-descriptor.js';
 
 export interface ProgramSettings extends NetworkSettings {
+  /** Empty with the option `kubernetes`, like `trustDir`. */
   readonly certificateDir: string;
   readonly operatorKeys: readonly string[];
   readonly isReplica: boolean;
@@ -21,52 +22,83 @@ export interface ProgramSettings extends NetworkSettings {
 
 type Variables = Readonly<Record<string, string>>;
 
-const definitions = { ...networkSettingDefinitions, ...operatorKeySettings };
+const definitions = {
+  ...networkSettingDefinitions,
+  ...operatorKeySettings,
+  // A pod gets its roots from the Kubernetes API. `checkOptions` demands the directory of every other program.
+  trustDir: { ...networkSettingDefinitions.trustDir, isRequired: false },
+};
 /** The file may also have settings of the monitor, such as its receivers. */
 const otherVariables = /^STARLING_/;
 const directoryOptions = ['certificateDir', 'trustDir', 'dataDir'] as const;
 /** Each of these options has the name of its setting in `definitions`. */
 const settingOptions = ['listen', 'name', 'cluster', 'seeds', 'operatorKeys', ...directoryOptions] as const;
 const listOptions: readonly string[] = ['seeds', 'operatorKeys'];
-const optionNames: readonly string[] = ['dir', 'labels', 'ephemeral', 'onError', ...settingOptions];
+const optionNames: readonly string[] = ['dir', 'kubernetes', 'labels', 'ephemeral', 'onError', ...settingOptions];
 
-/** @throws StartError */
-export function readProgramSettings(options: NetworkOptions): ProgramSettings {
-  checkOptions(options);
+/**
+ * @param options have passed `checkOptions`
+ * @param defaults the options that a Helm release gives to a pod
+ * @throws StartError
+ */
+export function readProgramSettings(options: NetworkOptions, defaults: NetworkOptions = {}): ProgramSettings {
   const file = options.dir === undefined ? null : join(resolve(options.dir), 'node.env');
   const inFolder = file === null ? {} : readFolderVariables(file);
-  const variables = { STARLING_ADVERTISE_IPS: 'auto', ...inFolder, ...variablesOfOptions(options) };
+  const variables = {
+    STARLING_ADVERTISE_IPS: 'auto',
+    ...inFolder,
+    ...variablesOfOptions(defaults),
+    ...variablesOfOptions(options),
+  };
   const { values, errors } = readTable(definitions, variables, [], otherVariables);
   const warnings: string[] = [];
   const settings = readNetworkSettings(values, errors, warnings);
-  if (settings === null || values.certificateDir === null)
-    throw new StartError(`${file ?? 'startNetwork'} has invalid settings: ${errors.join('; ')}.`);
+  if (settings === null) throw new StartError(`${file ?? 'startNetwork'} has invalid settings: ${errors.join('; ')}.`);
   if ('STARLING_EPHEMERAL' in inFolder)
     warnings.push(`${file}: STARLING_EPHEMERAL has no effect on a program. Pass the option ephemeral to startNetwork.`);
   return {
     ...settings,
     labels: options.labels ?? settings.labels,
-    certificateDir: values.certificateDir,
+    certificateDir: values.certificateDir ?? '',
+    trustDir: values.trustDir ?? '',
     operatorKeys: values.operatorKeys ?? [],
-    isReplica: options.ephemeral ?? false,
+    isReplica: options.ephemeral ?? defaults.ephemeral ?? false,
     warnings,
   };
 }
 
-function checkOptions(options: NetworkOptions): void {
+/** @throws StartError, or the error of `checkLabels` */
+export function checkOptions(options: NetworkOptions): void {
   const unknown = Object.keys(options).find((name) => !optionNames.includes(name));
   if (unknown !== undefined)
     throw new StartError(`"${unknown}" is no option of startNetwork${suggestName(unknown, optionNames) || '.'}`);
-  const { dir, ephemeral, labels } = options;
-  if (
-    dir === undefined ? directoryOptions.some((name) => options[name] === undefined) : !dir || typeof dir !== 'string'
-  )
-    throw new StartError(
-      'startNetwork needs the option dir: the folder that "starling join --dir" has written. Without such a folder, pass certificateDir, trustDir and dataDir.',
-    );
+  const { kubernetes, ephemeral, labels } = options;
+  if (kubernetes === undefined) checkFolderOptions(options);
+  else checkPodOptions(options);
   if (ephemeral !== undefined && typeof ephemeral !== 'boolean')
     throw new StartError('The option ephemeral must be true or false.');
   if (labels !== undefined) checkLabels(labels);
+}
+
+function checkFolderOptions(options: NetworkOptions): void {
+  const { dir } = options;
+  const hasDirectories = directoryOptions.every((name) => options[name] !== undefined);
+  if (dir === undefined ? !hasDirectories : typeof dir !== 'string' || dir === '')
+    throw new StartError(
+      'startNetwork needs the option dir: the folder that "starling join --dir" has written. Without such a folder, pass dataDir with either kubernetes, or certificateDir and trustDir.',
+    );
+}
+
+function checkPodOptions(options: NetworkOptions): void {
+  const { namespace, release } = { ...options.kubernetes };
+  if (![namespace, release].every((name) => typeof name === 'string' && /^[a-z0-9][a-z0-9.-]*$/.test(name)))
+    throw new StartError(
+      "The option kubernetes must name a Helm release, such as { namespace: 'starling', release: 'starling' }.",
+    );
+  const other = (['dir', 'certificateDir', 'trustDir', 'cluster'] as const).find((name) => options[name] !== undefined);
+  if (other !== undefined) throw new StartError(`The option kubernetes replaces the option ${other}. Remove ${other}.`);
+  if (options.dataDir === undefined)
+    throw new StartError('The option kubernetes needs the option dataDir: a writable directory, such as an emptyDir.');
 }
 
 function variablesOfOptions(options: NetworkOptions): Variables {

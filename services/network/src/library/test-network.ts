@@ -135,7 +135,7 @@ async function issueCertificates(network: TestNetwork, { nodeId }: Identity): Pr
       keyName: name,
     },
     parseRoots(new Map([[name, root.certificate.toString('pem')]]), name),
-    { cluster, nodeId, trustDir: '', wallMs: Date.now, checkQuicCertificates },
+    { cluster, nodeId, wallMs: Date.now, checkQuicCertificates },
   );
   return { current: () => certificates, refresh: () => Promise.resolve({ type: 'unchanged' }), startError: () => null };
 }

@@ -1,5 +1,6 @@
 /** What compose.ts needs of certificates/. */
-import { CertificateError } from '@starling/runtime/certificates';
+import { isProgramCertificate } from '@starling/gossip';
+import { CertificateError, readRoots } from '@starling/runtime/certificates';
 import {
   type CertificateSource,
   openFilesSource,
@@ -20,9 +21,14 @@ export async function openCertificateSource(
 ): Promise<CertificateSource> {
   const common = { ...options, trustDir, cluster, wallMs: Date.now };
   try {
-    return certificates.source === 'files'
-      ? await openFilesSource({ ...common, certificateDir: certificates.directory })
-      : await openRequestSource({ ...common, request: certificates });
+    const source =
+      certificates.source === 'files'
+        ? await openFilesSource({ ...common, certificateDir: certificates.directory })
+        : await openRequestSource({ ...common, request: certificates, readRoots: () => readRoots(trustDir) });
+    const { uri } = source.current();
+    if (isProgramCertificate({ cluster, uri }))
+      throw new StartError(`The certificate ${uri} is for a program. A node needs spiffe://${cluster}/leaf/<name>.`);
+    return source;
   } catch (error) {
     throw error instanceof CertificateError ? new StartError(error.message) : error;
   }

@@ -13,6 +13,12 @@ export async function machine(
   return stdout;
 }
 
+/** Builds the Dockerfile of a folder, and gives the image to all machines. */
+export async function buildImage(name: string, folder: string): Promise<void> {
+  const { status, stderr } = await run(tool ?? '', ['build', '-t', name, folder]);
+  if (status !== 0) throw new Error(`build ${name}: ${stderr}`);
+}
+
 /** As root. */
 export function shellOn(name: string, command: string): Promise<string> {
   return machine('run', name, '--', 'sh', '-ec', command);

@@ -18,6 +18,8 @@ import type { SigningFailure, SigningJob, SigningResult } from './submission.js'
 
 export interface RequestOptions extends Pick<SigningJob, 'namespace' | 'pod' | 'podUid' | 'issuer'> {
   readonly cluster: string;
+  /** Set for a program, which requests a program certificate in the namespace of the chart's release. */
+  readonly issuerNamespace?: string;
   readonly durationMs: number;
   /** For issuers that sign no empty subject. Nodes ignore it. */
   readonly commonName?: string | null;
@@ -42,12 +44,20 @@ export function requestError({ code, detail }: SigningFailure): CertificateError
 
 /** Every call makes a new key and a new request. @throws CertificateError; a later call may succeed */
 export async function requestCertificate(options: RequestOptions): Promise<IssuedCertificate> {
-  const { cluster, namespace, pod, podUid, issuer, durationMs, submit } = options;
-  const uri = formatSpiffeId({ form: 'leaf', cluster, name: `${namespace}.${pod}` });
+  const { cluster, namespace, issuerNamespace, pod, podUid, issuer, durationMs, submit } = options;
+  const isProgram = issuerNamespace !== undefined;
+  const uri = formatSpiffeId({ form: isProgram ? 'program' : 'leaf', cluster, name: `${namespace}.${pod}` });
   const { keyPem, signingRequestPem } = await makeSigningRequest(uri, options.commonName ?? null);
-  const name = `${pod}-${randomBytes(5).toString('hex')}`;
-  const durationS = Math.floor(durationMs / 1_000);
-  const result = await submit({ pod, podUid, namespace, name, issuer, durationS, signingRequestPem });
+  const result = await submit({
+    pod,
+    podUid,
+    namespace: issuerNamespace ?? namespace,
+    name: `${isProgram ? `${namespace}.${pod}` : pod}-${randomBytes(5).toString('hex')}`,
+    isOwnerless: isProgram,
+    issuer,
+    durationS: Math.floor(durationMs / 1_000),
+    signingRequestPem,
+  });
   if (!result.ok) throw requestError(result.reason);
   const checked = checkIssuedChain(result.value, uri, await options.readRoots());
   if (!checked.ok) {
@@ -69,7 +79,10 @@ export function renewAtMs(
   return notBeforeMs + lifetimeMs * (2 / 3) * (0.9 + 0.2 * random());
 }
 
-/** A new P-256 key and a signing request (PKCS#10) for one URI, with the usages of docs/PROTOCOL.md 2.1. */
+/**
+ * A new P-256 key and a signing request (PKCS#10) for one URI, with the usages of docs/PROTOCOL.md 2.1. The chart's
+ * admission policy expects exactly these bytes (charts/starling/templates/certificates/_signing-request.tpl).
+ */
 export async function makeSigningRequest(
   uri: string,
   commonName: string | null = null,

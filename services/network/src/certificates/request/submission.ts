@@ -9,8 +9,10 @@ export interface SigningJob {
   readonly pod: string;
   readonly podUid: string;
   readonly namespace: string;
-  /** Name of the object. The admission policy requires the pod's name, a hyphen, and letters or digits. */
+  /** The admission policy requires the pod's name (`NAMESPACE.POD` of a program), a hyphen, and letters or digits. */
   readonly name: string;
+  /** True for the request of a program, since a pod cannot own an object of another namespace. */
+  readonly isOwnerless?: boolean;
   readonly issuer: Issuer;
   readonly durationS: number;
   readonly signingRequestPem: string;
@@ -98,7 +100,7 @@ export function manifestOf(job: SigningJob): object {
       namespace: job.namespace,
       labels: { 'app.kubernetes.io/managed-by': 'starling-node', [podLabel]: job.podUid },
       // cert-manager never removes requests that others made; this request is deleted with its pod.
-      ownerReferences: [{ apiVersion: 'v1', kind: 'Pod', name: job.pod, uid: job.podUid }],
+      ownerReferences: job.isOwnerless ? [] : [{ apiVersion: 'v1', kind: 'Pod', name: job.pod, uid: job.podUid }],
     },
     spec: {
       request: Buffer.from(job.signingRequestPem).toString('base64'),
@@ -125,7 +127,10 @@ export async function submitRequest(job: SigningJob, options: SubmissionOptions)
     for (const name of earlier) await poll(() => requests.delete(name).catch(on(404, undefined)));
     // The name is random: if it exists, an earlier attempt created it and its answer was lost.
     await poll(() => requests.create(manifestOf(job)).catch(on(409, undefined)));
-    return await poll(async () => toResult(job, await requests.get(job.name)));
+    const result = await poll(async () => toResult(job, await requests.get(job.name)));
+    // Nobody else would ever remove a request without an owner. A failed removal must not cost the certificate.
+    if (job.isOwnerless) await requests.delete(job.name).catch(() => undefined);
+    return result;
   } catch (error) {
     if (!(error instanceof ApiServerError)) throw error;
     return failure(error.status === 401 || error.status === 403 ? 'forbidden' : 'failed', error.message);
