@@ -57,5 +57,9 @@ export async function bundleLibrary(dist) {
     },
   });
   // The entry is written last, because its time marks the bundle as current.
-  writeFileSync(join(dist, 'bundle.js'), `export * from './bundle-library/index.js';\n`);
+  // The entry names its exports, because behind `export *`, esbuild omits the initialization of the library's main chunk.
+  writeFileSync(
+    join(dist, 'bundle.js'),
+    `export { startNetwork, startTestNetwork } from './bundle-library/index.js';\n`,
+  );
 }
