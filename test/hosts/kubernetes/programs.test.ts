@@ -93,7 +93,7 @@ describe.skipIf(skipReason !== '')(`three replicas of a program in another names
   afterAll(async () => {
     chat.close();
     rmSync(folder, { recursive: true });
-    await Promise.all([removeNamespace('shop'), removeNamespace('starling')]);
+    await Promise.all([removeNamespace('shop'), removeNamespace('starling', true)]);
   });
 
   it('join as the page says, and Prometheus gets their numbers', async () => {
