@@ -24,7 +24,6 @@ export interface ProgramOptions {
 }
 
 export interface RunningProgram extends Network {
-  readonly address: string;
   /** Makes the farewell say that this member will not return. */
   readonly retire: () => void;
 }

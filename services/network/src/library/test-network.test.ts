@@ -20,6 +20,7 @@ describe('startTestNetwork', () => {
     const [three, one] = await Promise.all([start(3), start(1)]);
     for (const member of three.members) {
       expect(listedBy(member)).toEqual(['member-1 alive', 'member-2 alive', 'member-3 alive']);
+      expect(member.address).toMatch(/^127\.0\.0\.1:[1-9]\d*$/);
     }
     expect(one.members.map(listedBy)).toEqual([['member-1 alive']]);
     if (hasQuic) expect([...three.errors, ...one.errors]).toEqual([]);

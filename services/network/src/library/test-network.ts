@@ -25,8 +25,6 @@ import { version } from './version.js';
 
 interface TestNetwork extends Pick<SourceOptions, 'checkQuicCertificates'> {
   readonly root: Root;
-  /** The addresses of the members that have started. */
-  readonly addresses: string[];
   readonly onError: ErrorListener;
 }
 
@@ -46,7 +44,6 @@ export async function startTestMembers(count: number, options: TestNetworkOption
   if (unknownOption !== undefined) throw new TypeError(`"${unknownOption}" is no option of startTestNetwork.`);
   const onError = isolated(listener);
   const network: TestNetwork = {
-    addresses: [],
     root: await issueRoot('Starling test network'),
     checkQuicCertificates: await loadCertificateCheck('auto', (reason) => onError(tcpFallbackError(reason))),
     onError,
@@ -72,7 +69,7 @@ async function startMember(network: TestNetwork, earlier: readonly Network[]): P
     listen: { host: '127.0.0.1', port: 0 },
     advertise: null,
     followsOwnAddress: false,
-    seeds: [...network.addresses],
+    seeds: earlier.map(({ address }) => address),
     transport: 'auto',
     // Every pair of members connects, so that a test can stop any member without parting the others.
     connections: { type: 'ratio', ratio: 1 },
@@ -88,16 +85,8 @@ async function startMember(network: TestNetwork, earlier: readonly Network[]): P
       settings,
       identity,
       certificates,
-      securedParts: (revoked) => {
-        const base = { settings, identity, reclaimMemory: requestIncrementalCollection };
-        const parts = securedParts(base, certificates, revoked);
-        const openTransport: typeof parts.openTransport = async (listener) => {
-          const transport = await parts.openTransport(listener);
-          network.addresses.push(transport.address);
-          return transport;
-        };
-        return { ...parts, openTransport };
-      },
+      securedParts: (revoked) =>
+        securedParts({ settings, identity, reclaimMemory: requestIncrementalCollection }, certificates, revoked),
       storage: () => unsavedFile,
       clock: systemClock,
       scheduler: systemScheduler,
