@@ -1,8 +1,7 @@
-const maxErrors = 10;
 const maxErrorLength = 1_200;
 
 /** Returns the first errors of a user's file and the number of the other errors, so that a refusal stays short. */
-export function firstErrors(errors: readonly string[]): string[] {
+export function firstErrors(errors: readonly string[], maxErrors: number = 10): string[] {
   const half = maxErrorLength / 2;
   // An error begins with the name of its item, which may be very long, and ends with the mistake and its line.
   const shorten = (error: string): string =>

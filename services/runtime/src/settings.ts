@@ -101,11 +101,13 @@ export function settingsHelp(table: Table, args: readonly string[]): string | nu
   return `Settings, as flags or environment variables:\n\n${lines.join('')}`;
 }
 
+/** One start should name every mistake that a person has made, since each further start may be a rollout. */
+const maxListedErrors = 30;
+
 /** The error message for invalid settings. */
 export function settingsMessage(errors: readonly string[]): string {
-  return `Invalid settings:\n${firstErrors(errors)
-    .map((error) => `  - ${error}`)
-    .join('\n')}\nAll settings: docs/reference/settings.md`;
+  const lines = firstErrors(errors, maxListedErrors).map((error) => `  - ${error}`);
+  return `Invalid settings:\n${lines.join('\n')}\nAll settings: docs/reference/settings.md`;
 }
 
 /** Variables that match `ignored` have the prefix `STARLING_`, but belong to another program. */

@@ -152,7 +152,8 @@ const journalField: Field<JournalRecord> = {
   write: (writer, journal) => {
     const { dropped = [], markIds = [] } = journal;
     releasedField.write(writer, journal);
-    if (dropped.length + markIds.length > 0) ledgerField.write(writer, { dropped, markIds });
+    // The counts are written even if they are 0, so that a later release can append further fields.
+    ledgerField.write(writer, { dropped, markIds });
   },
   read: (reader) => {
     const journal = releasedField.read(reader);
