@@ -89,6 +89,7 @@ export class Publisher {
   #slowSampledAtMs = Number.NEGATIVE_INFINITY;
   /** The newest ones that were not published. */
   #slowValues: MeasuredValues | undefined;
+  #slowMeasuredAtMs = 0;
   /** When the next sample will be published at the latest; infinite while there are no samples. */
   #sampleDueAtMs = Number.POSITIVE_INFINITY;
   #phase: 'running' | 'leaving' | 'left' = 'running';
@@ -174,6 +175,7 @@ export class Publisher {
   onSampled(viewDigest: Uint8Array, values: MeasuredValues, slowValues?: MeasuredValues): void {
     this.#slowValues = slowValues ?? this.#slowValues;
     const { nowMs, isCalm, isLive, scrapePace } = this.#context;
+    if (slowValues !== undefined) this.#slowMeasuredAtMs = nowMs;
     if (scrapePace.update(nowMs)) this.#pending.set(kinds.capabilities, this.#capabilities());
     this.#changes.onMeasured({ viewDigest, values, slowValues }, nowMs);
     const paceMs = isCalm && !isLive ? scrapePace.ofNetwork(protocolCapabilities.sparse) : 0;
@@ -283,7 +285,8 @@ export class Publisher {
       : this.#descriptorSequence;
     if (slowValues !== undefined && slowMetrics.length > 0) {
       const multiples = toMultiples(slowValues, slowMetrics);
-      this.#pending.set(kinds.slowSample, encodeSlowSample({ descriptorSequence, multiples }));
+      const ageMs = Math.round(nowMs - this.#slowMeasuredAtMs);
+      this.#pending.set(kinds.slowSample, encodeSlowSample({ descriptorSequence, multiples, ageMs }));
     }
     const sampleDueAtMs = this.#sampleDueAtMs;
     this.#sampleDueAtMs =

@@ -34,21 +34,23 @@ export function fromMultiple(multiple: number, metric: Pick<MetricDefinition, 'e
 }
 
 export function encodeSample(sample: Sample): Uint8Array {
-  return writeValues(new Writer().bytes(sample.viewDigest), sample);
+  return writeValues(new Writer().bytes(sample.viewDigest), sample).finish();
 }
 
-export function encodeSlowSample(sample: SlowSample): Uint8Array {
-  return writeValues(new Writer(), sample);
+/** `ageMs` is the time between the measurement of the values and their bundle. */
+export function encodeSlowSample({ ageMs = 0, ...sample }: SlowSample & { readonly ageMs?: number }): Uint8Array {
+  const writer = writeValues(new Writer(), sample);
+  return (ageMs > 0 ? writer.varint(ageMs) : writer).finish();
 }
 
-function writeValues(writer: Writer, { descriptorSequence, multiples }: SlowSample): Uint8Array {
+function writeValues(writer: Writer, { descriptorSequence, multiples }: SlowSample): Writer {
   const presence = new Uint8Array(Math.ceil(multiples.length / 8));
   multiples.forEach((multiple, i) => {
     if (multiple !== undefined) presence[i >> 3] = (presence[i >> 3] as number) | (1 << (i & 7));
   });
   writer.varint(descriptorSequence).varint(multiples.length).bytes(presence);
   for (const multiple of multiples) if (multiple !== undefined) writer.svarint(multiple);
-  return writer.finish();
+  return writer;
 }
 
 /** Null for invalid bytes. */
@@ -74,6 +76,18 @@ export function decodeSlowSample(payload: Uint8Array): SlowSample | null {
     multiples.push(multiple);
   }
   return reader.failed ? null : { descriptorSequence, multiples };
+}
+
+/** Returns the milliseconds between the measurement of an admitted slow sample and its bundle, or 0 if it states no age. */
+export function ageOfSlowSample(payload: Uint8Array): number {
+  const reader = new Reader(payload);
+  reader.varint();
+  let present = 0;
+  for (const byte of reader.bytes(Math.ceil(reader.varintUpTo(limits.maxMetrics) / 8)))
+    for (let bits = byte; bits > 0; bits >>= 1) present += bits & 1;
+  reader.skipVarints(present);
+  const ageMs = reader.remaining === 0 ? 0 : reader.varint();
+  return reader.failed ? 0 : ageMs;
 }
 
 /** @param values a slow sample, or a sample without its view digest */

@@ -3,9 +3,11 @@ import { type Absence, type Agreement } from '@starling/contract';
 import { type Condition, conditionsKind } from '../records/conditions.js';
 import { isDecodable, type RecordKind } from '../records/record-kind.js';
 import {
+  ageOfSlowSample,
   type Bundle,
   type EngineEvent,
   equalBytes,
+  kinds,
   type NodeId,
   type Now,
   type RejectionReason,
@@ -196,6 +198,7 @@ export class ViewUpdater {
     const { incarnation } = bundle;
     const store = ({ previous, isAfterBreak = false }: SampleContext): number | undefined =>
       this.#past.recent.add(node.id, sample.metrics, sample.values, atMs, {
+        waitedMs: kind === kinds.slowSample ? ageOfSlowSample(payload) : 0,
         unbrokenMs,
         incarnation,
         previous,

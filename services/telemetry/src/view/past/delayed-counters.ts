@@ -86,10 +86,10 @@ export class DelayedCounters {
     for (let after = samples.at(chain.newest); after !== undefined;) {
       const before = samples.at(after.previous);
       if (before === undefined) break;
-      const dueMs = before.atMs + counterDelayMs;
+      const dueMs = before.measuredAtMs + counterDelayMs;
       const startMs = after.isAfterBreak ? dueMs : Math.max(dueMs, after.atMs + arrivalMarginMs);
       if (startMs <= nowMs) {
-        const share = (nowMs - startMs) / Math.max(1, after.atMs - before.atMs);
+        const share = (nowMs - startMs) / Math.max(1, after.measuredAtMs - before.measuredAtMs);
         const mayLackNext = after.position === chain.newest && (chain.isBroken || nowMs > this.#overdueAtMs);
         const isUnknown = after.isAfterBreak || (share > 1 && mayLackNext);
         return isUnknown ? undefined : { before, after, share: Math.min(1, share) };

@@ -2,14 +2,24 @@
 import type { MetricInfo, Span } from '@starling/contract';
 import { type Recap, recapSteps, type RecapValues } from '../../history/format/recap.js';
 import { limits } from '@starling/gossip';
-import type { SampledValues } from './recent-samples.js';
+import { recentSampleLimits, type SampledValues } from './recent-samples.js';
 import { maxCalmGapMs, maxIdleGapMs, type PastValues } from './resample.js';
 
 /**
  * The shortest times over which a rate is taken. Two fast samples may be milliseconds apart, so that rounding would decide
- * their rate. A slow metric is read up to 2.5 s before the sample that dates it, which is 5 % of its window.
+ * their rate. A slow metric is read up to 2.5 s before the measurement that dates it, which is 5 % of its window.
  */
 const rateWindowsMs = { fast: 500, slow: 50_000 } as const;
+
+interface FilledValues extends Pick<SampledValues, 'timesMs' | 'values'> {
+  /** When each value was measured. A slow sample may have waited for its publication. */
+  readonly measuredAtMs: number[];
+  /**
+   * True if no rate can be taken since the previous sample. A counter begins anew with its node: at zero, or in release
+   * 0.9.0 at the kernel's total. And the mean rate of a time in which the node was not heard is not its present rate.
+   */
+  readonly followsBreak: boolean[];
+}
 
 /**
  * Returns each metric's last hour and last day from a node's published history, optionally only for the given metrics.
@@ -65,15 +75,14 @@ export function sampledValues(
   };
 }
 
-/** Returns the rate at each sample, since the newest sample that is more than a window older and follows the last reset. */
-function ratesOf(samples: ReturnType<typeof withSkippedValues>, isSlow: boolean): (number | undefined)[] {
-  const { timesMs, values: totals, incarnations } = samples;
+/** Returns the rate at each sample, since the newest sample that is more than a window older and follows the last break. */
+function ratesOf(samples: FilledValues, isSlow: boolean): (number | undefined)[] {
+  const { measuredAtMs, values: totals, followsBreak } = samples;
   const windowMs = isSlow ? rateWindowsMs.slow : rateWindowsMs.fast;
   let base = 0;
   return totals.map((total, i) => {
-    const ageOf = (index: number): number => (timesMs[i] as number) - (timesMs[index] as number);
-    // A counter begins anew with its node: at zero, or in release 0.9.0 at the kernel's total.
-    if (incarnations[i] !== incarnations[i - 1]) base = i;
+    const ageOf = (index: number): number => (measuredAtMs[i] as number) - (measuredAtMs[index] as number);
+    if (followsBreak[i] === true) base = i;
     // A new counter of a user is published as zero, although it has had its first events by then.
     if (total < (totals[i - 1] ?? 0) || (i === 1 && isSlow && totals[0] === 0)) base = i;
     while (base < i && ageOf(base + 1) > windowMs) base += 1;
@@ -85,31 +94,34 @@ function ratesOf(samples: ReturnType<typeof withSkippedValues>, isSlow: boolean)
  * Fills in the measurements that a calm node has not published, so that a chart has gaps only for outages. The skipped
  * measurements showed no change: a gauge kept its value, and a counter grew steadily.
  */
-function withSkippedValues(
-  samples: SampledValues,
-  type: MetricInfo['type'] | undefined,
-): Pick<SampledValues, 'timesMs' | 'values' | 'incarnations'> {
+function withSkippedValues(samples: SampledValues, type: MetricInfo['type'] | undefined): FilledValues {
   const timesMs: number[] = [];
   const values: number[] = [];
-  const incarnations: number[] = [];
+  const measuredAtMs: number[] = [];
+  const followsBreak: boolean[] = [];
   for (const [i, atMs] of samples.timesMs.entries()) {
     const value = samples.values[i] as number;
     const previous = samples.values[i - 1] ?? value;
     const gapMs = atMs - (samples.timesMs[i - 1] ?? atMs);
-    const incarnation = samples.incarnations[i] as number;
-    const isSameRun = incarnation === samples.incarnations[i - 1];
-    const hasSkipped = isSameRun && gapMs > maxIdleGapMs && gapMs <= Math.min(maxCalmGapMs, samples.unbrokenMs[i] ?? 0);
+    const unbrokenMs = samples.unbrokenMs[i] ?? 0;
+    const isSameRun = samples.incarnations[i] === samples.incarnations[i - 1];
+    const wasHeard = Math.min(gapMs, recentSampleLimits.unbrokenMs) <= Math.max(maxIdleGapMs, unbrokenMs);
+    const hasSkipped = isSameRun && gapMs > maxIdleGapMs && gapMs <= Math.min(maxCalmGapMs, unbrokenMs);
     const steps = hasSkipped ? Math.max(2, Math.round(gapMs / limits.idleIntervalMs)) : 1;
+    const toMs = atMs - (samples.waitedMs[i] ?? 0);
+    const fromMs = measuredAtMs.at(-1) ?? toMs;
     for (let step = 1; step < steps; step++) {
+      measuredAtMs.push(fromMs + ((toMs - fromMs) * step) / steps);
       timesMs.push(atMs - gapMs * (1 - step / steps));
       values.push(type === 'counter' ? previous + ((value - previous) * step) / steps : previous);
-      incarnations.push(incarnation);
+      followsBreak.push(false);
     }
+    measuredAtMs.push(toMs);
     timesMs.push(atMs);
     values.push(value);
-    incarnations.push(incarnation);
+    followsBreak.push(!isSameRun || !wasHeard);
   }
-  return { timesMs, values, incarnations };
+  return { timesMs, measuredAtMs, values, followsBreak };
 }
 
 /**

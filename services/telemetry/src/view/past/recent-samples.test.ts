@@ -13,15 +13,15 @@ it('returns the wanted metrics of the wanted nodes', async () => {
   const ofOne = await samples.read(0, ids, { node: 'b' });
   expect(ofOne.get('b')).toEqual(
     new Map([
-      ['m7', { timesMs: [1_000], values: [-19.3], unbrokenMs: [0], incarnations: [0] }],
-      ['m99', { timesMs: [1_000], values: [-10.1], unbrokenMs: [0], incarnations: [0] }],
+      ['m7', { timesMs: [1_000], waitedMs: [0], values: [-19.3], unbrokenMs: [0], incarnations: [0] }],
+      ['m99', { timesMs: [1_000], waitedMs: [0], values: [-10.1], unbrokenMs: [0], incarnations: [0] }],
     ]),
   );
   expect(ofOne.get('a')).toBeUndefined();
   const ofAll = await samples.read(0, ids);
   expect(['a', 'b'].map((node) => ofAll.get(node)?.get('m7')?.values)).toEqual([[10.7], [-19.3]]);
   expect((await samples.read(0, new Set(['m3']))).get('a')).toEqual(
-    new Map([['m3', { timesMs: [], values: [], unbrokenMs: [], incarnations: [] }]]),
+    new Map([['m3', { timesMs: [], waitedMs: [], values: [], unbrokenMs: [], incarnations: [] }]]),
   );
 });
 
@@ -29,7 +29,7 @@ it('drops the oldest samples beyond its age and size', async () => {
   const samples = new RecentSamples();
   const values = valuesOf(1);
   const timesMs = async () => (await samples.read(0, new Set(['m0']))).get('a')?.get('m0')?.timesMs ?? [];
-  const perChunk = Math.floor(recentSampleLimits.chunkBytes / (values.length + 15));
+  const perChunk = Math.floor(recentSampleLimits.chunkBytes / (values.length + 17));
   const max = perChunk * recentSampleLimits.chunks;
   for (let i = 0; i < max + 10; i++) samples.add('a', metrics, values, i);
   expect([(await timesMs())[0], (await timesMs()).length]).toEqual([perChunk, max + 10 - perChunk]);

@@ -5,8 +5,10 @@ import type { MetricList } from '../metric-registry.js';
 
 /** The samples of one metric, oldest first. */
 export interface SampledValues {
-  /** When each value was measured, on the monotonic clock. */
+  /** When each value was published, on the monotonic clock. */
   readonly timesMs: number[];
+  /** How long before its publication each value was measured. */
+  readonly waitedMs: number[];
   readonly values: number[];
   /** For how long the node had been alive without a break at each value, up to 255 s. */
   readonly unbrokenMs: number[];
@@ -16,6 +18,8 @@ export interface SampledValues {
 
 /** What this node knew about the origin of a sample when the sample arrived. */
 export interface SampleContext {
+  /** How long before its publication the sample was measured. */
+  readonly waitedMs?: number;
   /** For how long the origin had been alive without a break. */
   readonly unbrokenMs?: number;
   readonly incarnation?: number;
@@ -31,6 +35,7 @@ export interface LinkedSample {
   readonly previous: number | undefined;
   readonly isAfterBreak: boolean;
   readonly atMs: number;
+  readonly measuredAtMs: number;
   readonly metrics: MetricList;
   /** Returns the encoded values. */
   values(): Uint8Array;
@@ -80,12 +85,13 @@ interface Query {
   readonly indexesByList: Map<MetricList, readonly number[]>;
 }
 
-export const recentSampleLimits = { ageMs: 15 * 60_000, chunkBytes: 65_536, chunks: 256 } as const;
+export const recentSampleLimits = { ageMs: 15 * 60_000, chunkBytes: 65_536, chunks: 256, unbrokenMs: 255_000 } as const;
 /**
  * The size of a stored measurement's header: its index in the block, its time offset, the length of its values,
- * `unbrokenMs` in seconds, the incarnation, `isAfterBreak`, and the distance to the previous sample or 0.
+ * `unbrokenMs` in seconds, the incarnation, `isAfterBreak`, the distance to the previous sample or 0, and `waitedMs`.
  */
-const headerBytes = 15;
+const headerBytes = 17;
+const waitedUnitMs = 10;
 const maxDistance = recentSampleLimits.chunks * recentSampleLimits.chunkBytes;
 
 export class RecentSamples {
@@ -104,7 +110,7 @@ export class RecentSamples {
     atMs: number,
     context: SampleContext = {},
   ): number | undefined {
-    const { unbrokenMs = 0, incarnation = 0, previous, isAfterBreak = false } = context;
+    const { waitedMs = 0, unbrokenMs = 0, incarnation = 0, previous, isAfterBreak = false } = context;
     const bytes = headerBytes + values.length;
     let chunk = this.#chunks.at(-1);
     if (chunk === undefined || chunk.length + bytes > recentSampleLimits.chunkBytes) {
@@ -129,12 +135,13 @@ export class RecentSamples {
     // measurement that arrived late can be older than the block.
     chunk.bytes.setInt32(chunk.length + 2, Math.round(atMs - chunk.startMs));
     chunk.bytes.setUint16(chunk.length + 6, values.length);
-    chunk.bytes.setUint8(chunk.length + 8, Math.min(255, unbrokenMs / 1_000));
+    chunk.bytes.setUint8(chunk.length + 8, Math.min(recentSampleLimits.unbrokenMs, unbrokenMs) / 1_000);
     chunk.bytes.setUint8(chunk.length + 9, incarnation % 256);
     chunk.bytes.setUint8(chunk.length + 10, isAfterBreak ? 1 : 0);
     const position = chunk.position + chunk.length;
     const distance = position - (previous ?? position);
     chunk.bytes.setUint32(chunk.length + 11, distance > maxDistance ? 0 : distance);
+    chunk.bytes.setUint16(chunk.length + 15, Math.min(0xff_ff, waitedMs / waitedUnitMs));
     new Uint8Array(chunk.bytes.buffer).set(values, chunk.length + headerBytes);
     chunk.length += bytes;
     chunk.newestMs = Math.max(chunk.newestMs, atMs);
@@ -150,11 +157,13 @@ export class RecentSamples {
     if (chunk?.position !== position - at) return undefined;
     const { bytes } = chunk;
     const distance = bytes.getUint32(at + 11);
+    const atMs = chunk.startMs + bytes.getInt32(at + 2);
     return {
       position,
       previous: distance === 0 ? undefined : position - distance,
       isAfterBreak: bytes.getUint8(at + 10) === 1,
-      atMs: chunk.startMs + bytes.getInt32(at + 2),
+      atMs,
+      measuredAtMs: atMs - waitedUnitMs * bytes.getUint16(at + 15),
       metrics: chunk.metrics[bytes.getUint16(at)] as MetricList,
       values: () => new Uint8Array(bytes.buffer, at + headerBytes, bytes.getUint16(at + 6)),
     };
@@ -230,6 +239,7 @@ function readSamples(positions: readonly number[], query: Query): Map<string, Sa
       const metric = selection.metrics[i];
       if (multiple === undefined || metric === undefined) continue;
       metric.timesMs.push(atMs);
+      metric.waitedMs.push(waitedUnitMs * bytes.getUint16(at + 15));
       metric.unbrokenMs.push(1_000 * bytes.getUint8(at + 8));
       metric.incarnations.push(bytes.getUint8(at + 9));
       metric.values.push(fromMultiple(multiple, metric));
@@ -245,7 +255,7 @@ function select(list: MetricList, series: Map<string, SampledValues>, query: Que
   query.indexesByList.set(list, indexes);
   const metrics = indexes.map((index) => {
     const { id, exponent } = list[index] as MetricList[number];
-    const sampled = series.get(id) ?? { timesMs: [], values: [], unbrokenMs: [], incarnations: [] };
+    const sampled = series.get(id) ?? { timesMs: [], waitedMs: [], values: [], unbrokenMs: [], incarnations: [] };
     series.set(id, sampled);
     return { exponent, ...sampled };
   });
