@@ -6,7 +6,14 @@ import { maxTimeMs } from '@starling/contract';
 import { limits, Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../records/record-kind.js';
 import { detailsOf, hasSameLengths, maxDetailsBytes, readDetails, writeDetails } from './format/recap-detail.js';
-import { maxOwnSteps, type Recap, type RecapSeries, recapSteps, type RecapValues } from './format/recap.js';
+import {
+  maxOwnSteps,
+  type Recap,
+  type RecapSeries,
+  recapSteps,
+  type RecapValues,
+  roundKeepingSign,
+} from './format/recap.js';
 
 /** The new values of one series in an incremental history update. To save space, the values may be downsampled. */
 export type IncrementSeries = Omit<RecapSeries, 'metric'>;
@@ -39,8 +46,8 @@ const maxValuesOf = { hour: 90, day: 30 } as const;
 const maxByte = 254;
 const missingByte = 255;
 /**
- * An incremental history update includes high-precision copies of its series only if each series has at least this many
- * values at 30-second resolution. For a shorter period, the precision is not worth the bytes.
+ * An incremental history update that is downsampled to fewer values than this, as in a large network, has no bytes to
+ * spare for high-precision copies of its series.
  */
 const minValuesForDetails = 8;
 
@@ -182,11 +189,11 @@ function encodeIncrement({ recapEndMs, endMs, steps, series }: Increment): Uint8
     // an overflow.
     const smallestUnit = Math.max(high / (maxByte - 1) - low / (maxByte - 1), Math.abs(low) / 2 ** 31);
     const exponent = smallestUnit === 0 ? 0 : Math.ceil(Math.log2(smallestUnit));
-    const multipleOf = (value: number): number => Math.round(value / 2 ** exponent);
+    const multipleOf = (value: number): number => roundKeepingSign(value / 2 ** exponent);
     writer.svarint(exponent).svarint(multipleOf(low));
     for (const value of values) writer.u8(value === undefined ? missingByte : multipleOf(value) - multipleOf(low));
   }
-  const details = (series[0]?.hour.length ?? 0) < minValuesForDetails ? [] : detailsOf(series, 126);
+  const details = (series[0]?.hour.length ?? 0) < Math.min(minValuesForDetails, steps) ? [] : detailsOf(series, 126);
   return (details.length === 0 ? writer : writeDetails(writer, details)).finish();
 }
 

@@ -33,6 +33,25 @@ describe('packed values', () => {
   });
 });
 
+describe('a value of 731 among values of 1.2 million', () => {
+  const series = { metric: 'stock', hour: [0, 731, 1.2e6, 1.2e6, 1.2e6, 1.2e6], day: [], dayMaxima: [] };
+  const recap: Recap = { endMs: 5, lag: 0, series: [series] };
+  const afterIncrement = (steps: number): PackedValues | undefined =>
+    incrementKind.decode(incrementKind.encode({ recapEndMs: 1, endMs: 2, steps, series: [series] }))?.series[0]?.hour;
+
+  it('keeps its size in a recap with its detail, and in a short increment', () => {
+    const detail = recapDetailKind.decode(recapDetailKind.encode(recapDetailOf(recap)));
+    const restored = withDetail(decodeRecap(encodeRecap(recap)) as Recap, detail);
+    expect(worstError(restored.series[0]?.hour, series.hour)).toBeLessThan(0.045);
+    expect(worstError(afterIncrement(6), series.hour)).toBeLessThan(0.045);
+  });
+
+  it('does not read as zero without a detail', () => {
+    for (const hour of [decodeRecap(encodeRecap(recap))?.series[0]?.hour, afterIncrement(60)])
+      expect(hour?.map((value) => value === 0)).toEqual([true, false, false, false, false, false]);
+  });
+});
+
 describe('one maximum of 125 MB/s among values between 100 and 200 kB/s', () => {
   const series = { metric: 'rate', hour: usual(120), day: usual(288), dayMaxima: [125e6, ...usual(287)] };
   const calm = { metric: 'calm', hour: usual(120), day: usual(288), dayMaxima: usual(288) };

@@ -47,7 +47,9 @@ export function detailsOf(series: readonly SeriesValues[], steps: number): Serie
       // values.
       const sizes = Float64Array.from(means.filter((value) => value > 0)).sort();
       const typical = sizes[sizes.length >> 2] ?? Number.POSITIVE_INFINITY;
-      const isFlattened = error > Math.max(maxRelativeError * typical, minAbsoluteError) && Math.min(...all) >= 0;
+      // A value below the rounding error would read as a multiple of itself, however rare that value is.
+      const allowedError = Math.min(maxRelativeError * typical, sizes[0] ?? typical);
+      const isFlattened = error > Math.max(allowedError, minAbsoluteError) && Math.min(...all) >= 0;
       return isFlattened ? { error, detail: { index, hour, day, dayMaxima } } : [];
     })
     .sort((a, b) => b.error - a.error)

@@ -106,6 +106,11 @@ export function seriesBytes(metricBytes: number): number {
   return metricBytes + 23 + recapSteps.hour.max + 2 * recapSteps.day.max;
 }
 
+/** Rounds to a whole number, but only zero to zero, because a reader takes a zero for "nothing has happened". */
+export function roundKeepingSign(value: number): number {
+  return Math.round(value) || Math.sign(value);
+}
+
 /**
  * Encodes a history snapshot, with each value rounded to 1/254 of its series' range. Surplus series and the oldest
  * incidents are dropped.
@@ -124,8 +129,11 @@ export function encodeRecap({ endMs, lag, predecessor, series, incidents = [] }:
     const known = [...hour, ...day, ...dayMaxima].filter((value) => value !== undefined);
     const low = known.reduce((a, b) => Math.min(a, b), known[0] ?? 0);
     const high = known.reduce((a, b) => Math.max(a, b), low);
-    const toByte = (value: number | undefined) =>
-      value === undefined ? missingByte : Math.round((maxByte * (value - low)) / (high - low || 1));
+    const toByte = (value: number | undefined): number => {
+      if (value === undefined) return missingByte;
+      const position = (maxByte * (value - low)) / (high - low || 1);
+      return low === 0 ? roundKeepingSign(position) : Math.round(position);
+    };
     writer.text(metric).float64(low).float64(high);
     for (const values of [hour, day, dayMaxima]) writer.blob(Uint8Array.from(values, toByte));
   }
