@@ -139,6 +139,8 @@ export interface Reading {
   readonly value: number | undefined;
   /** The monotonic time at which a counter had this total, if that is earlier than the measurement. */
   readonly readAtMs?: number;
+  /** The monotonic time at which a new counter began. Only the reading after the counter's zero has this time. */
+  readonly beganAtMs?: number;
   /** The error text if this series' source has failed. The condition `source-failed` shows the text. */
   readonly reason?: string | undefined;
   /** True if the source or the measured object has not answered in time. Such a fault can be the effect of an overload. */

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { SeriesRecorder } from '../series/series-recorder.js';
 import { NewCounters } from './new-counters.js';
 import { counter } from './reading.js';
 
@@ -21,4 +22,20 @@ it.each([
       .map((one) => one.value);
   });
   expect(values).toEqual(expected);
+});
+
+it.each([
+  ['a steady counter that began just before its first read has its true rate', [40, 440], 40, 11],
+  ['a single event is spread over the time since the counter was last absent', [1, 1], 0.05, 20],
+])('%s', (_, totals, value, seconds) => {
+  const counters = new NewCounters();
+  const recorder = new SeriesRecorder();
+  const rates = [undefined, ...totals].flatMap((total, round) => {
+    const read = total === undefined ? [] : [{ metric, value: total, rank: 'user' as const }];
+    const readings = counters
+      .beginAtZero(read, [], 10_000 * round)
+      .map((one) => ({ ...one, value: Number(one.value) }));
+    return recorder.measure(readings, 10_000 * round);
+  });
+  expect(rates).toMatchObject([{ value, seconds }]);
 });

@@ -7,11 +7,21 @@ import type { SourceReport } from './source.js';
 
 const maxRememberedCounters = 40_000;
 
+/** The first read of a new counter. The times are monotonic. */
+interface FirstRead {
+  readonly total: number;
+  readonly atMs: number;
+  /** The time of the previous round, in which the counter did not exist yet. */
+  readonly absentAtMs: number;
+}
+
 export class NewCounters {
   readonly #seen = new BoundedMap<string, true>(maxRememberedCounters);
   /** The sources that the previous round could not read whole; null before the first round. */
   #troubledSources: ReadonlySet<string> | null = null;
   #roundMs = 0;
+  /** The counters that were new in the previous round, by id. */
+  #firstReads = new Map<string, FirstRead>();
 
   /**
    * Returns the measurements of one round, with the time of each counter. A new counter has the value 0 at the time of the
@@ -20,6 +30,8 @@ export class NewCounters {
   beginAtZero(measurements: readonly Measurement[], reports: readonly SourceReport[], nowMs: number): Measurement[] {
     const previousMs = this.#roundMs;
     this.#roundMs = nowMs;
+    const firstReads = this.#firstReads;
+    this.#firstReads = new Map();
     const troubled = this.#troubledSources;
     this.#troubledSources = new Set(
       reports.filter(({ state }) => state === 'failed' || state === 'pending').map(sourceId),
@@ -28,11 +40,21 @@ export class NewCounters {
       const { metric, value, rank, sources = [] } = measurement;
       if (metric.type !== 'counter' || rank !== 'user' || typeof value !== 'number') return measurement;
       const wasAbsent = troubled !== null && !sources.some((source) => troubled.has(source));
-      const isNew = wasAbsent && !this.#seen.has(metricId(metric));
-      this.#seen.set(metricId(metric), true);
-      return isNew && isFirstEvents(value)
-        ? { ...measurement, value: 0, readAtMs: previousMs }
-        : { ...measurement, readAtMs: nowMs };
+      const id = metricId(metric);
+      const isNew = wasAbsent && !this.#seen.has(id);
+      this.#seen.set(id, true);
+      if (isNew && isFirstEvents(value)) {
+        this.#firstReads.set(id, { total: value, atMs: nowMs, absentAtMs: previousMs });
+        return { ...measurement, value: 0, readAtMs: previousMs };
+      }
+      const first = firstReads.get(id);
+      return { ...measurement, readAtMs: nowMs, ...(first && { beganAtMs: beginningOf(first, value, nowMs) }) };
     });
   }
+}
+
+/** Extends the line through the first two totals back to zero, as `rate()` does in Prometheus. */
+function beginningOf(first: FirstRead, total: number, nowMs: number): number {
+  const leadMs = total > first.total ? (first.total * (nowMs - first.atMs)) / (total - first.total) : Infinity;
+  return Math.max(first.absentAtMs, first.atMs - leadMs);
 }

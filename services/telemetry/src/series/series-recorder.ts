@@ -10,6 +10,7 @@ import { machineSource, type MeasurementGaps, noGaps, type RecordedValue, type S
 /** A reading of a collector, or of the hook `series`. */
 interface RecorderInput extends Pick<SeriesReading, 'metric' | 'value'> {
   readonly readAtMs?: number;
+  readonly beganAtMs?: number;
   readonly source?: string;
   readonly sources?: readonly string[] | undefined;
   /** The rank that the collectors give to a reading (measuring/reading.ts). */
@@ -49,7 +50,7 @@ export class SeriesRecorder {
       // The reading of an application is only for the rules. The hook `series` gives the same series with its source.
       if (reading.rank === 'application') continue;
       const series = this.#track(reading, monotonicMs);
-      (update(series, reading.value, reading.readAtMs ?? monotonicMs) ? values : unknown).push(series);
+      (update(series, reading, reading.readAtMs ?? monotonicMs) ? values : unknown).push(series);
       if (reading.isCut === true) cutMetrics.add(reading.metric.name);
       if (reading.isInterrupted ?? hasRestarted(series, reading)) interruptedSources.add(series.source);
     }
@@ -91,8 +92,8 @@ function hasRestarted({ increase }: Tracked, { rank, value }: RecorderInput): bo
 }
 
 /** Returns true if the series has a new value. */
-function update(series: Tracked, value: number | undefined, nowMs: number): boolean {
-  const elapsedMs = nowMs - series.readAtMs;
+function update(series: Tracked, { value, beganAtMs }: RecorderInput, nowMs: number): boolean {
+  const elapsedMs = nowMs - (beganAtMs ?? series.readAtMs);
   if (value === undefined || !Number.isFinite(value)) {
     // A series that has long been without a value begins anew, like a series that the recorder has forgotten.
     if (elapsedMs > forgetMs) series.readAtMs = Number.NEGATIVE_INFINITY;
