@@ -163,6 +163,6 @@ export class StepTotals {
 function firstCoveredMs({ from, to }: Window, partial: PartialSlots): number {
   let units = Number.POSITIVE_INFINITY;
   for (const coverage of partial.values()) units = Math.min(units, coverage[0]?.[0] ?? units);
-  // A coverage counts the first minute in full.
-  return from + ((to - from) * units) / wholeSpan + minuteMs;
+  // A coverage counts the first minute in full. That error is negligible in a half hour, but not in a row of one minute.
+  return to - from > minuteMs ? from + ((to - from) * units) / wholeSpan : Number.POSITIVE_INFINITY;
 }
