@@ -37,6 +37,33 @@ export function unionOf(spans: Coverage): Coverage {
   return union;
 }
 
+/** A value that counts only within its coverage. */
+export interface CoveredValue {
+  readonly value: number;
+  readonly coverage: Coverage;
+}
+
+/** Returns the highest sum of the values that count at the same time. */
+export function highestSumOf(values: readonly CoveredValue[]): number {
+  const edges = values
+    .flatMap(({ value, coverage }) =>
+      coverage.flatMap(([from, to]) => [
+        { at: from, change: value, count: 1 },
+        { at: to, change: -value, count: -1 },
+      ]),
+    )
+    .sort((a, b) => a.at - b.at);
+  let highest = Number.NEGATIVE_INFINITY;
+  let sum = 0;
+  let present = 0;
+  for (const [index, { at, change, count }] of edges.entries()) {
+    sum += change;
+    present += count;
+    if (present > 0 && edges[index + 1]?.at !== at) highest = Math.max(highest, sum);
+  }
+  return highest;
+}
+
 /** Closes the narrowest gaps by moving the span after each gap. The covered share stays the same. */
 export function withinSpanLimit(coverage: Coverage): Coverage {
   if (coverage.length <= maxSpans) return coverage;

@@ -108,6 +108,15 @@ it('a workload that moves to another machine does not count twice, and times ave
   expect((await chart({ metric: 'time', by: 'none', statistic: 'max' })).lines[0]?.values).toEqual([3]);
 });
 
+it('the peak of a sum adds only the series that existed at the same time', async () => {
+  const { chart } = await network({
+    a: (minute) => [usage('web', 10), ...(minute <= 20 ? [usage('db', 600)] : [])],
+    b: (minute) => [...(minute > 40 ? [usage('cache', 30)] : []), ...(minute > 22 ? [usage('db', 700)] : [])],
+  });
+  expect((await chart({ by: 'service', statistic: 'max' })).lines[0]?.values).toEqual([700]);
+  expect((await chart({ by: 'machine', statistic: 'max' })).lines.map(({ values }) => values)).toEqual([[730], [610]]);
+});
+
 it('an answer names the missing machines, fills in from the replicated history, and keeps a name a text in CSV', async () => {
   const { chart } = await network({
     a: () => [usage('db', 1), usage('=cmd', 2)],

@@ -1,7 +1,16 @@
 /** Combines series into the lines of a chart. A machine does so for its own series, and the asker for the machines' lines. */
 import { encodeLineName, groupBy, type SeriesMetricInfo } from '@starling/contract';
 import { encodeUtf8, truncateText } from '@starling/gossip/format';
-import { type Coverage, isWhole, shareOf, unionOf, whole, wholeSpan } from './coverage.js';
+import {
+  type Coverage,
+  type CoveredValue,
+  highestSumOf,
+  isWhole,
+  shareOf,
+  unionOf,
+  whole,
+  wholeSpan,
+} from './coverage.js';
 import { type Labels, valueOfLabel } from './label-filter.js';
 import { describeMetric } from './metric-traits.js';
 import { type Grouping, type Line, questionLimits, type ValuesQuestion } from './payloads.js';
@@ -35,11 +44,14 @@ interface Totals {
   readonly weights: Float64Array;
   /** The coverage of each step in which no series has existed throughout. */
   readonly partial: Map<number, Coverage>;
+  /** For the peak of a sum: the peaks of the series that existed for only a part of a step. `values` lacks these peaks. */
+  readonly partialPeaks: Map<number, CoveredValue[]>;
 }
 
 /**
  * Adds lines up by their names. A step of a sum is the mean of the momentary sums, over the time in which any of its series
- * existed. In a mean, each series weighs as much as the time in which it existed.
+ * existed. In a mean, each series weighs as much as the time in which it existed. The peak of a sum adds the peaks of the
+ * series that existed at the same time.
  */
 export class LineTotals {
   readonly #totals = new Map<string, Totals>();
@@ -67,6 +79,7 @@ export class LineTotals {
       values: new Float64Array(values.length),
       weights: new Float64Array(values.length),
       partial: new Map<number, Coverage>(),
+      partialPeaks: new Map<number, CoveredValue[]>(),
     };
     this.#totals.set(name, totals);
     totals.series += series;
@@ -80,7 +93,10 @@ export class LineTotals {
     const count = this.#operation === 'mean' ? Math.max(1, weights?.[step] || series) : 1;
     const weight = count * this.#shareOf(step, coverage);
     const before = totals.values[step] as number;
-    totals.values[step] = this.#operation === 'max' && !isFirst ? Math.max(before, value) : before + value * weight;
+    if (this.#operation === 'sum' && this.#isOfPeaks && coverage !== undefined)
+      addPartialPeak(totals, step, { value, coverage });
+    else
+      totals.values[step] = this.#operation === 'max' && !isFirst ? Math.max(before, value) : before + value * weight;
     totals.weights[step] = (totals.weights[step] as number) + weight;
     const earlier = isFirst ? [] : totals.partial.get(step);
     if (earlier === undefined) return;
@@ -105,7 +121,7 @@ export class LineTotals {
   }
 
   get lines(): Line[] {
-    return [...this.#totals].map(([name, { series, values, weights, partial }]) => {
+    return [...this.#totals].map(([name, { series, values, weights, partial, partialPeaks }]) => {
       const shareIn = (step: number): number => this.#shareOf(step, partial.get(step));
       const counts = weights.map((weight, step) => (weight === 0 ? series : weight / shareIn(step)));
       const isMean = this.#operation === 'mean';
@@ -113,6 +129,8 @@ export class LineTotals {
         name,
         series,
         values: values.map((value, step) => {
+          const peaks = partialPeaks.get(step);
+          if (peaks !== undefined) return highestSumOf([...peaks, { value, coverage: partial.get(step) ?? whole }]);
           const weight = weights[step] as number;
           return weight === 0 ? Number.NaN : value / (isMean ? weight : shareIn(step));
         }),
@@ -121,6 +139,12 @@ export class LineTotals {
       };
     });
   }
+}
+
+function addPartialPeak({ partialPeaks }: Totals, step: number, peak: CoveredValue): void {
+  const peaks = partialPeaks.get(step) ?? [];
+  peaks.push(peak);
+  partialPeaks.set(step, peaks);
 }
 
 /**
