@@ -18,8 +18,11 @@ import {
 
 type Chart = Transcript['charts'][number];
 
-/** A chart has four digits. A rate may be off by 5 %. The gossip dates a user's total by its sample, and not by its read. */
-const tolerances = { gauge: 0.005, counter: 0.05, gossipedTotal: 0.25 } as const;
+/** A chart has four digits. A rate may be off by 5 %. */
+const tolerances = { gauge: 0.005, counter: 0.05 } as const;
+
+/** The totals of a story are whole events, so the true peak between two reads, at least 2 s apart, may have one event more. */
+const eventRate = 1 / 2;
 
 function describe({ machine, query }: Shown<unknown>): string {
   return `${machine} ${decodeURIComponent(new URLSearchParams(query).toString())}`;
@@ -117,11 +120,16 @@ function allowedValues(context: StepContext, truth: StepTruth, slack: Slack): Bo
   const high = isSum && (isPeak || isMarked) ? sumOfPeaks(context, slack) : highestPeak;
   // The gossiped history may stand in for values that a crash has lost.
   const lost = series.flatMap(({ machine }) => blindPeriods(story, machine).slice(1));
-  const error = isNamedAsMissing(context) || lost.some((blind) => overlaps(blind, period)) ? gossipErrorOf(series) : 0;
-  return { low: isMarked && (isSum || type === 'counter') ? 0 : low - error, high: high + error };
+  const isGossiped = isNamedAsMissing(context) || lost.some((blind) => overlaps(blind, period));
+  const rounding = isPeak && type === 'counter' ? series.length * eventRate : 0;
+  const bounds = { low: isMarked && (isSum || type === 'counter') ? 0 : low, high: high + rounding };
+  return isGossiped ? withGossipResolution(bounds) : bounds;
 }
 
-/** The peak of a sum adds the peaks of its series. The peak of a replica may be stored under each number that it has had. */
+/**
+ * A stored row has one maximum for each series, without its time. So the peak of a sum adds the peaks of its series, and the
+ * peak of a replica may be stored under each number that the replica has had.
+ */
 function sumOfPeaks({ story, series, period }: StepContext, slack: Slack): number {
   const highs = series.flatMap((one) => truthOfStep(story, [[one]], period, slack)?.extremes.high ?? []);
   const areReplicas = series.some(({ metric }) => metrics[metric].source === 'replica');
@@ -150,11 +158,7 @@ function findWrongMark({ story, chart, series, period, isMarked }: StepContext, 
     series.some(
       ({ machine, pieces }) =>
         machine === outage.machine &&
-        pieces.some(
-          (piece) =>
-            lengthOf(piece, outage, period) >
-            Math.max(65, 80 * Number(chart.answer.stepSeconds >= 1_800) + 0.05 * chart.answer.stepSeconds),
-        ),
+        pieces.some((piece) => lengthOf(piece, outage, period) > Math.max(65, 0.05 * chart.answer.stepSeconds)),
     ),
   );
   return isLacking && values.length > 0 ? 'the step lacks the time of an outage, and has no mark' : null;
@@ -177,9 +181,12 @@ function judgeCsv({ answer, csv }: Chart): string[] {
   return listed === shown ? faults : [...faults, `the CSV has ${listed} of ${shown} values`];
 }
 
-/** The gossiped history is exact to about a hundredth of the largest value of a series. */
-function gossipErrorOf(series: readonly TrueSeries[]): number {
-  return Math.max(...series.flatMap(({ pieces }) => pieces.map(({ value }) => value))) / 90;
+/**
+ * The signed history has one byte for a value. On its logarithmic scale, a step is at most a factor of 2^(1/8), and a
+ * value is rounded by half a step. The linear scale serves only series that it rounds by less than 5 %.
+ */
+function withGossipResolution({ low, high }: Bounds): Bounds {
+  return { low: low / 1.045, high: high * 1.045 };
 }
 
 /** The gossiped history has one value for 30 s or 5 minutes. */
@@ -190,22 +197,22 @@ export function judgeHistory(story: Story, shown: Shown<HistoryResponse>, startM
     const series = story.series.filter((one) => one.machine === name && gossipIdOf(one) === id);
     const [first] = series;
     if (first === undefined) return [];
-    const error = gossipErrorOf(series);
     const isOfUser = first.metric === 'jobs_total';
     return stepsOf(shown, startMs).flatMap(([step, period]) => {
-      const values = [means[step], maxima[step]].flatMap((value) => value ?? []);
-      if (values.length === 0) return [];
+      const [mean, peak] = [means[step] ?? null, maxima[step] ?? null];
+      if (mean === null && peak === null) return [];
       const extremes = truthOfStep(story, [series], period, slack)?.extremes;
-      // The gossip has no marks for the events that a reset loses.
+      // A reset loses the events since the last read, and the signed history has no field that could mark the loss.
       const near = widen(period, slack);
       const hasReset =
         isOfUser && first.pieces.some(({ from, total }) => total === 0 && near.from < from && from < near.to);
-      const bounds = extremes && { low: hasReset ? 0 : extremes.low - error, high: extremes.high + error };
-      const wrong = values.find(
-        (value) =>
-          !bounds || !isWithin(value, bounds, tolerances[isOfUser ? 'gossipedTotal' : metrics[first.metric].type]),
-      );
-      if (wrong === undefined) return [];
+      const isWrong = (value: number | null, rounding: number): boolean => {
+        if (value === null || extremes === undefined) return value !== null;
+        const bounds = withGossipResolution({ low: hasReset ? 0 : extremes.low, high: extremes.high + rounding });
+        return !isWithin(value, bounds, tolerances[metrics[first.metric].type]);
+      };
+      const wrong = isWrong(mean, 0) ? mean : isWrong(peak, isOfUser ? eventRate : 0) ? peak : null;
+      if (wrong === null) return [];
       const truth = extremes ? describeBounds(extremes) : 'nothing';
       return `history of ${describe(shown)}: ${id} of ${name} from ${period.from} s: ${wrong} is shown for ${truth}`;
     });

@@ -60,8 +60,7 @@ export function judgePreview(story: Story, shown: Transcript['previews'][number]
       to: (toMs - startMs) / 1_000,
     }));
     const slack = answer.missing.length > 0 ? { late: 360, early: 360 } : storeSlack;
-    // The gossiped history of a missing machine may round a small value to zero. The preview names that machine.
-    const invented = (answer.missing.length > 0 && rule.direction === 'below' ? [] : spans)
+    const invented = spans
       .filter((span) => !series.some((one) => isEverBeyond(rule, boundsIn(one, widen(span, slack)))))
       .map(({ from }) => `${place} fires at ${from} s without a cause`);
     if (isPartial(answer, overMinutes)) return invented;

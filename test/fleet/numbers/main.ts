@@ -13,6 +13,7 @@ const usage = `Usage: npm run oracle -- [OPTIONS]
 The exit code is 1 if a door has shown a wrong number, and 2 for a wrong option.`;
 
 const listedFaults = 4;
+const reportedSeeds = 25;
 
 function readOptions(): Readonly<Partial<Record<'from' | 'seeds' | 'seed', string>>> {
   const text = { type: 'string' } as const;
@@ -50,6 +51,7 @@ for (const seed of all) {
   failed += Number(faults.length > 0);
   for (const fault of only === undefined ? faults.slice(0, listedFaults) : faults)
     console.log(`seed ${seed}: ${fault}`);
+  if (only === undefined && seed % reportedSeeds === 0) console.log(`Seeds ${from} to ${seed} are done.`);
 }
 const { user, system } = process.cpuUsage();
 console.log(

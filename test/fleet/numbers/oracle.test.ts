@@ -17,7 +17,7 @@ it('every door tells a story with outages, or marks what it lacks', () => {
   expect(judge(story, transcript)).toEqual([]);
 });
 
-it.each(isThorough ? Array.from({ length: 20 }, (_, i) => i + 1) : [4])('every door tells story %i', async (seed) => {
+it.each(isThorough ? Array.from({ length: 20 }, (_, i) => i + 1) : [44])('every door tells story %i', async (seed) => {
   expect(judge(storyOf(seed), await play(storyOf(seed)))).toEqual([]);
 });
 

@@ -2,7 +2,7 @@
  * What a step of a chart may show, by plain arithmetic on the true values. A node learns of a change some seconds late, and
  * knows nothing of its own outages. So each moment has a lowest and a highest allowed value, and a step has their means.
  */
-import { metrics, type Outage, type Period, pieceAt, type Story, type TrueSeries } from './story.js';
+import { type Outage, type Period, type Story, type TrueSeries } from './story.js';
 
 export interface Bounds {
   readonly low: number;
@@ -60,13 +60,7 @@ export function momentOf(story: Story, series: TrueSeries, second: number, slack
   const from = Math.max(-1, Math.min(...periods.map((period) => period.from)));
   const moment = boundsIn(series, { from, to: Math.max(...periods.map((period) => period.to)) });
   if (moment === null) return null;
-  // The first total of a new counter is spread over the time since the previous read, in which the counter has begun.
-  const isNewCounter =
-    metrics[series.metric].type === 'counter' &&
-    series.pieces.some(
-      ({ from, total }) => total === 0 && overlaps({ from, to: from }, near) && !pieceAt(series, from - 1),
-    );
-  return { low: moment.low / (isNewCounter ? 2 : 1), high: moment.high, isSure: moment.isSure && blind.length === 0 };
+  return { ...moment, isSure: moment.isSure && blind.length === 0 };
 }
 
 function sumOf(moments: readonly Moment[]): Moment[] {
