@@ -56,6 +56,22 @@ it('a restarted subscriber gets the present value, and a listener gets the end o
   expect(atA.members.slice(2)).toEqual(['b changed left', 'b changed alive']);
 });
 
+it('a restarted program is never alive with the labels of its previous run', async () => {
+  const fleet = await startPrograms('a', 'b', 'c');
+  await inProgram(fleet, 'b', (network) => network.setLabels({ address: 'old' }));
+  const { node } = fleet.machine('b');
+  node.stop();
+  await fleet.until(() => listAt(fleet, 'a').includes('b left'), '10s');
+  const addresses: (string | undefined)[] = [];
+  await inProgram(fleet, 'a', (network) =>
+    network.onMember(({ name, state, labels }) => name === 'b' && state === 'alive' && addresses.push(labels.address)),
+  );
+  node.start();
+  await fleet.run('5s');
+  expect(listAt(fleet, 'a')).toContain('b alive');
+  expect(addresses).toEqual([undefined]);
+});
+
 it('a newcomer to a calm network never calls a dead member alive, whether it is a program or a node', async () => {
   const fleet = await startPrograms('a', 'b', 'dead');
   await publish(fleet, 'dead', '3:80');

@@ -1,10 +1,11 @@
 /** Runs the metrics, the topics and the list of members for a program. The caller passes the key, the files, the clock and the sockets. */
 import { setImmediate } from 'node:timers/promises';
-import { encodeTraceStep, type Input, topicsKind, traceKindNumber } from '@starling/gossip';
+import { encodeTraceStep, type Input, type NodeId, topicsKind, traceKindNumber } from '@starling/gossip';
 import { TaskGroup } from '@starling/runtime';
 import { LocalMember, type MemberResources } from '../local-member.js';
+import type { MemberList } from '../members/member-list.js';
 import { TraceParticipant } from '../traces/participant.js';
-import type { Network } from './api.js';
+import type { Member, Network } from './api.js';
 import { Joining } from './joining.js';
 import { watchNetworkFaults } from './network-faults.js';
 import { followOperatorLists, operatorListKinds } from './operator-lists.js';
@@ -144,8 +145,14 @@ export async function startProgram(resources: MemberResources, options: ProgramO
       requireRunning();
       return ownMetrics.addRegistry(registry);
     },
-    members: () => members.states().flatMap(({ id }) => members.get(id) ?? []),
+    members: () => members.states().flatMap(({ id }) => listedMember(members, id) ?? []),
     retire: () => member.driver.retireWithFarewell(),
     stop: () => (stopping ??= stop()),
   };
+}
+
+/** A restarted member counts as alive only once its labels are the labels of its new run. */
+function listedMember(members: MemberList, id: NodeId): Member | null {
+  const member = members.get(id);
+  return member?.state === 'alive' && members.awaitsDescriptor(id) ? { ...member, state: 'suspect' } : member;
 }

@@ -14,6 +14,7 @@ function openSubscriptions() {
   const errors: string[] = [];
   const subscriptions = new Subscriptions({
     members: {
+      awaitsDescriptor: () => false,
       get: (id) => (undescribed.has(id) ? null : { id, name: id, labels: {}, state: 'alive', ...details.get(id) }),
       newestOf: (id) => ({ bundle: { incarnation: records.get(id)?.incarnation } }) as StoredBundle,
       onChange: (listener) => void (onChange = listener),

@@ -10,7 +10,10 @@ import { type Follower, followMembers, followTopic, type Present } from './follo
 import { checkTopic } from './own-topics.js';
 
 export interface SubscriptionsOptions {
-  readonly members: Pick<MemberList, 'get' | 'newestOf' | 'onChange' | 'onRecord' | 'recordOf' | 'states'>;
+  readonly members: Pick<
+    MemberList,
+    'awaitsDescriptor' | 'get' | 'newestOf' | 'onChange' | 'onRecord' | 'recordOf' | 'states'
+  >;
   readonly scheduler: Pick<Scheduler, 'after'>;
   readonly onError: (error: Error) => void;
 }
@@ -65,6 +68,8 @@ export class Subscriptions {
 
   #deliver(id: NodeId): void {
     const present = this.#presentOf(id);
+    // Wait for the labels of a restarted member, since its previous labels may name an address that no longer exists.
+    if (present?.member.state === 'alive' && this.#options.members.awaitsDescriptor(id)) return;
     // A listener may end other subscriptions, or add subscriptions, which get their values in a later turn.
     for (const [follower, subject] of [...this.#followers]) {
       const report = (cause: unknown): void => {

@@ -92,6 +92,14 @@ export class MemberList {
     return { id, name: description.name, labels: { ...description.labels }, state };
   }
 
+  /**
+   * Returns true if the member has started again, and the descriptor of its new run has not arrived yet. Until then, `get`
+   * returns the name and the labels of the previous run.
+   */
+  awaitsDescriptor(id: NodeId): boolean {
+    return this.recordOf(id, kinds.descriptor)?.incarnation !== this.newestOf(id)?.bundle.incarnation;
+  }
+
   /** Returns true if the member has left the network for good. */
   isRetired(id: NodeId): boolean {
     const newest = this.newestOf(id);
