@@ -3,6 +3,8 @@ import type { DashboardBuilder } from '@grafana/grafana-foundation-sdk/dashboard
 import { chart, labelVariable, newDashboard, row } from './builders.js';
 
 const pods = 'namespace="$namespace",pod=~"$pod"';
+/** The scrape of the network has the process metrics of programs, which carry the label `id`. */
+const ownProcesses = `${pods},id=""`;
 
 export function internalsDashboard(): DashboardBuilder {
   return newDashboard('Starling internals', 'starling-internals')
@@ -150,17 +152,17 @@ export function internalsDashboard(): DashboardBuilder {
     .withRow(row(30, 'Processes'))
     .withPanel(
       chart(31, 'Memory', 'bytes', {
-        '{{pod}}': `process_resident_memory_bytes{${pods}}`,
+        '{{pod}}': `process_resident_memory_bytes{${ownProcesses}}`,
       }),
     )
     .withPanel(
       chart(32, 'CPU', 'percentunit', {
-        '{{pod}}': `rate(process_cpu_seconds_total{${pods}}[$__rate_interval])`,
+        '{{pod}}': `rate(process_cpu_seconds_total{${ownProcesses}}[$__rate_interval])`,
       }),
     )
     .withPanel(
       chart(33, 'Event loop lag', 's', {
-        '{{pod}}': `nodejs_eventloop_lag_p99_seconds{${pods}}`,
+        '{{pod}}': `nodejs_eventloop_lag_p99_seconds{${ownProcesses}}`,
       }),
     )
     .withPanel(

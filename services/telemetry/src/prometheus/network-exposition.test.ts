@@ -123,6 +123,16 @@ describe('networkExposition', () => {
     expect(lines).toContain('exported_up{node="a",id="a"} 0');
   });
 
+  it("keeps a program's name that only the node's own process uses, and renames the program's other taken names", () => {
+    const values = { forgedState: 0, jobs: 5, up: 0 };
+    const nodes = [summary('a', { values }), summary('p', { labels: { 'starling.mode': 'library' }, values })];
+    const lines = expose(nodes, { reservedNames: new Set(['jobs']) });
+    expect(lines).toContain('exported_jobs{node="a",id="a"} 5');
+    expect(lines).toContain('jobs{node="p",id="p"} 5');
+    expect(lines).toContain('exported_starling_node_up{node="p",id="p"} 0');
+    expect(lines).toContain('exported_up{node="p",id="p"} 0');
+  });
+
   it('exports a metric without a type if nodes disagree about it', () => {
     const lines = expose([summary('a', { values: { jobs: 5 } }), summary('b', { values: { otherJobs: 6 } })]);
     expect(lines.filter((line) => /\bjobs\b.* (?:untyped|gauge|counter|\d)$/.test(line))).toEqual([

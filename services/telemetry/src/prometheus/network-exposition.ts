@@ -9,6 +9,7 @@ import {
   printable,
   raisesAlert,
 } from '@starling/contract';
+import { isProgram } from '@starling/gossip';
 import { type OriginalSeries, reservedName } from '../measuring/reading.js';
 import {
   familyName,
@@ -33,7 +34,10 @@ export interface NodesReader {
 type MetricsById = ReturnType<NodesReader['metrics']>;
 
 export interface ExpositionOptions {
-  /** Names of other families in the same response. A metric of a node with such a name gets the prefix `exported_`. */
+  /**
+   * Names of the other families in a node's `/metrics`. A metric of a node with such a name gets the prefix `exported_`.
+   * A program has no such page, so the program's metrics keep these names, such as `process_cpu_seconds_total`.
+   */
   readonly reservedNames?: ReadonlySet<string>;
   readonly maxSeries?: number;
   /** The findings to export as `starling_finding`. */
@@ -176,11 +180,7 @@ const machineFamilies: readonly NodeFamily[] = [
  * can return to the event loop between them. While it reads the nodes, the pieces are empty.
  */
 export function* networkExposition(view: NodesReader, options: ExpositionOptions = {}): Generator<string> {
-  const reservedNames = new Set([...(options.reservedNames ?? []), incidentFamilyName]);
-  yield* expose(view.eachNode(), view.metrics(), { ...options, reservedNames }, [
-    ...membershipFamilies,
-    ...machineFamilies,
-  ]);
+  yield* expose(view.eachNode(), view.metrics(), options, [...membershipFamilies, ...machineFamilies]);
   yield* incidentLines(options);
 }
 
@@ -248,12 +248,17 @@ function* expose(
   const texts = new Texts();
   const own = nodeFamilies.map(({ name, help, seriesOf }) => ({ family: new Family(texts, name, help), seriesOf }));
   const families = [findingFamily(texts, options), ...own.map(({ family }) => family)];
-  const reserved = new Set([...reservedNames, ...families.map(({ name }) => name), omittedFindingsName, omittedSeries]);
-  const measured = new MetricFamilies(texts, translate(metrics, reserved), maxSeries);
+  const ownNames = [...families.map(({ name }) => name), incidentFamilyName, omittedFindingsName, omittedSeries];
+  const forNodes = translate(metrics, new Set([...reservedNames, ...ownNames]));
+  let forPrograms: Translations | undefined;
+  const translationsOf = (node: NodeSummary): Translations =>
+    isProgram(node) ? (forPrograms ??= translate(metrics, new Set(ownNames))) : forNodes;
+  const measured = new MetricFamilies(texts, maxSeries);
   for (const node of nodes) {
     const common = labelsOf(node, kubernetesClusterOf(node.labels));
     for (const { family, seriesOf } of own) for (const series of seriesOf(node)) family.add(common, ...series);
-    if (node.state === 'alive') measured.add(common, labelsOf(node, null), options.valuesOf?.(node) ?? node.values);
+    if (node.state === 'alive')
+      measured.add(common, labelsOf(node, null), options.valuesOf?.(node) ?? node.values, translationsOf(node));
     yield '';
   }
   const conditionFamily = families.find(({ name }) => name === conditionFamilyName);
@@ -320,6 +325,9 @@ function findingFamily(texts: Texts, { findings = [], lastKnown = [], nameOf }: 
   return family;
 }
 
+/** By the ids of the metrics. */
+type Translations = ReadonlyMap<string, Translation>;
+
 interface Translation {
   readonly metric: MetricIdentity;
   readonly family: string;
@@ -335,8 +343,7 @@ function ownFamiliesOf(metrics: MetricsById, reservedNames: Iterable<string> = [
   return new Set([...reservedNames, ...measured.map(familyName)]);
 }
 
-/** By the ids of the metrics. */
-function translate(metrics: MetricsById, reservedNames: ReadonlySet<string>): ReadonlyMap<string, Translation> {
+function translate(metrics: MetricsById, reservedNames: ReadonlySet<string>): Translations {
   const ownFamilies = ownFamiliesOf(metrics, reservedNames);
   const seriesByKey = new Map<string, Translation['series']>();
   return new Map(
@@ -359,22 +366,20 @@ class MetricFamilies {
   /** Number of series, including the series beyond the limit. */
   count = 0;
   readonly #texts: Texts;
-  readonly #translations: ReadonlyMap<string, Translation>;
   readonly #maxSeries: number;
   #nodeCount = 0;
 
-  constructor(texts: Texts, translations: ReadonlyMap<string, Translation>, maxSeries: number) {
+  constructor(texts: Texts, maxSeries: number) {
     this.#texts = texts;
-    this.#translations = translations;
     this.#maxSeries = maxSeries;
   }
 
   /** `node` has the formatted labels of the node. `withoutCluster` is for a metric that names a cluster itself. */
-  add(node: string, withoutCluster: string, values: NodeSummary['values']): void {
+  add(node: string, withoutCluster: string, values: NodeSummary['values'], translations: Translations): void {
     this.#nodeCount += 1;
     for (const id of Object.keys(values)) {
       const value = values[id] ?? null;
-      const translation = this.#translations.get(id);
+      const translation = translations.get(id);
       // Two equal series would make Prometheus reject the whole scrape.
       if (value === null || translation === undefined || translation.series.lastNode === this.#nodeCount) continue;
       translation.series.lastNode = this.#nodeCount;
