@@ -48,6 +48,7 @@ export async function expectTypes(folder: string): Promise<void> {
     await Promise.all([a.joined, b.setLabels({ role: 'primary' })]);
     b.metric('queue_length', { type: 'gauge' }, () => 1);
     b.metricsFrom({ getMetricsAsArray: () => [] });
+    export const values: Record<string, number> = await b.readMetrics();
     // @ts-expect-error A value must be bytes.
     await network.publish('topic', 'text');`;
   writeFileSync(join(folder, 'typed.mts'), source);

@@ -54,7 +54,7 @@ export async function expectWorkingUnitTest(folder: string): Promise<void> {
   writeFileSync(file, unitTest);
   const empty = emptyFolder();
   const env = { ...environment, HOME: empty, TMPDIR: empty };
-  expect((await run(empty, process.execPath, ['--test-reporter=tap', file], env)).stdout).toContain('# pass 1\n');
+  expect((await run(empty, process.execPath, ['--test-reporter=tap', file], env)).stdout).toContain('# pass 2\n');
   expect((await run(empty, 'ls', ['-A'])).stdout).toBe('');
 }
 

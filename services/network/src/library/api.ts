@@ -116,7 +116,8 @@ export interface Network {
   readonly onMember: (listener: (member: Member, change: MemberChange) => unknown) => () => void;
   /**
    * Replaces this member's labels until its next start. The promise resolves when the labels are accepted, and not when
-   * they have arrived. The promise rejects if the labels exceed a limit, or if the network has stopped.
+   * they have arrived. The promise rejects if the labels exceed a limit, or if the network has stopped. Starling's own
+   * labels, such as `starling.mode`, stay.
    */
   readonly setLabels: (labels: Readonly<Record<string, string>>) => Promise<void>;
   /**
@@ -136,11 +137,20 @@ export interface Network {
   readonly stop: () => Promise<void>;
 }
 
+/** A member of a test network. */
+export interface TestMember extends Network {
+  /**
+   * Calls this member's readers now, and returns the values that the member publishes, by series such as
+   * `orders_total{shop="eu"}`. The labels of a series are sorted by name. A series without a value is left out.
+   */
+  readonly readMetrics: () => Promise<Record<string, number>>;
+}
+
 /** A tuple of `Count` members, so that `const [a, b] = await startTestNetwork(2)` needs no check for undefined. */
-export type TestMembers<Count extends number, Found extends Network[] = []> = Found['length'] extends 11
-  ? Network[]
+export type TestMembers<Count extends number, Found extends TestMember[] = []> = Found['length'] extends 11
+  ? TestMember[]
   : number extends Count
-    ? Network[]
+    ? TestMember[]
     : Found['length'] extends Count
       ? Found
-      : TestMembers<Count, [...Found, Network]>;
+      : TestMembers<Count, [...Found, TestMember]>;

@@ -154,6 +154,6 @@ function toNetwork(
   const stopProcess = (): void => stopBecause(new Error('"starling leave" has retired this member.'));
   const endWatch = watchRetirementRequest({ ...resources, stopProcess }, program.retire);
   fatal.addEventListener('abort', () => stopBecause(fatal.reason as Error));
-  const { retire: _, ...network } = program;
+  const { retire: _, readMetrics: __, ...network } = program;
   return { ...network, stop };
 }

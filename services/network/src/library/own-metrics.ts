@@ -22,7 +22,7 @@ import {
   sourceOfReader,
   sourcesOfRegistry,
 } from './metric-sources.js';
-import { describeThrown, SourcePoller } from './source-poller.js';
+import { deadlineMs, describeThrown, SourcePoller } from './source-poller.js';
 
 export interface OwnMetricsOptions {
   readonly clock: Clock;
@@ -89,6 +89,15 @@ export class OwnMetrics {
     const nowMs = clock.now().monotonicMs;
     const polls = [...this.#updatePollers()].map((poller) => poller.poll(nowMs));
     await withDeadline(scheduler, readWaitMs, Promise.all(polls));
+  }
+
+  /** Like `read`, but for a unit test: waits for slow readers, and lets the next measurement have every new series. */
+  async readAfresh(): Promise<void> {
+    const { clock, scheduler } = this.#options;
+    const nowMs = clock.now().monotonicMs;
+    const polls = [...this.#updatePollers()].map((poller) => poller.pollAfresh(nowMs));
+    await withDeadline(scheduler, deadlineMs, Promise.all(polls));
+    this.#selection.atMs = Number.NEGATIVE_INFINITY;
   }
 
   /** Returns the newest values, with as many series as fit into a descriptor beside the name and the labels. */
@@ -184,4 +193,11 @@ export class OwnMetrics {
     for (const [key, error] of faults) if (!this.#reportedFaults.has(key)) this.#options.onError(error);
     this.#reportedFaults = faults;
   }
+}
+
+/** Returns the values by the ids of their series. A series without a value is left out. */
+export function valuesBySeries({ metrics, values }: Measurement): Record<string, number> {
+  return Object.fromEntries(
+    metrics.flatMap((metric, index) => (values[index] === undefined ? [] : [[metricId(metric), values[index]]])),
+  );
 }

@@ -5,12 +5,12 @@ import { TaskGroup } from '@starling/runtime';
 import { LocalMember, type MemberResources } from '../local-member.js';
 import type { MemberList } from '../members/member-list.js';
 import { TraceParticipant } from '../traces/participant.js';
-import type { Member, Network } from './api.js';
+import type { Member, TestMember } from './api.js';
 import { Joining } from './joining.js';
 import { watchNetworkFaults } from './network-faults.js';
 import { followOperatorLists, operatorListKinds } from './operator-lists.js';
 import { OwnDescriptor } from './own-descriptor.js';
-import { OwnMetrics } from './own-metrics.js';
+import { OwnMetrics, valuesBySeries } from './own-metrics.js';
 import { OwnTopics } from './own-topics.js';
 import { Subscriptions } from './subscriptions.js';
 import { watchUnansweredUdp } from './tcp-fallback.js';
@@ -24,7 +24,7 @@ export interface ProgramOptions {
   readonly onError: (error: Error) => void;
 }
 
-export interface RunningProgram extends Network {
+export interface RunningProgram extends TestMember {
   /** Makes the farewell say that this member will not return. */
   readonly retire: () => void;
 }
@@ -144,6 +144,11 @@ export async function startProgram(resources: MemberResources, options: ProgramO
     metricsFrom: (registry) => {
       requireRunning();
       return ownMetrics.addRegistry(registry);
+    },
+    readMetrics: async () => {
+      requireRunning();
+      await ownMetrics.readAfresh();
+      return valuesBySeries(ownMetrics.measure(descriptor.current));
     },
     members: () => members.states().flatMap(({ id }) => listedMember(members, id) ?? []),
     retire: () => member.driver.retireWithFarewell(),

@@ -3,7 +3,7 @@ import { inspect } from 'node:util';
 import type { MetricSource, Series } from './metric-sources.js';
 
 /** A reader counts as hanging after this time, which is also the default timeout of Prometheus. */
-const deadlineMs = 10_000;
+export const deadlineMs = 10_000;
 
 export class SourcePoller {
   readonly source: MetricSource;
@@ -37,6 +37,12 @@ export class SourcePoller {
       this.#fail(`its reader has failed: ${describeThrown(cause)}`, { cause });
     }
     this.#attempt = null;
+  }
+
+  /** Begins a new attempt even while an earlier attempt runs, and discards the earlier attempt's answer. */
+  pollAfresh(nowMs: number): Promise<void> {
+    this.#attempt = null;
+    return this.poll(nowMs);
   }
 
   #fail(reason: string, options?: ErrorOptions): void {

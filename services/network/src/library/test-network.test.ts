@@ -1,8 +1,9 @@
+import { Counter, Registry } from 'prom-client';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { hasQuic } from '../../../../test/support/transport-endpoint.js';
-import { type Network, startTestNetwork, type TestMembers } from './index.js';
+import { type Network, startTestNetwork, type TestMember, type TestMembers } from './index.js';
 
-async function start(count: number): Promise<{ members: Network[]; errors: string[] }> {
+async function start(count: number): Promise<{ members: TestMember[]; errors: string[] }> {
   const errors: string[] = [];
   const members = await startTestNetwork(count, { onError: ({ message }) => errors.push(message) });
   onTestFinished(async () => void (await Promise.all(members.map((member) => member.stop()))));
@@ -35,6 +36,28 @@ describe('startTestNetwork', () => {
     );
     await c.publish('heat', Buffer.from('21'));
     expect(await received).toBe('member-3: 21');
+  });
+
+  it('lets a test read the published numbers at once, also those of a new series', async () => {
+    const [member] = (await start(1)).members as TestMembers<1>;
+    const registry = new Registry();
+    const labelNames = ['status', 'route'];
+    const requests = new Counter({ name: 'requests', help: 'Requests', labelNames, registers: [registry] });
+    member.metricsFrom(registry);
+    member.metric('queue_length', { type: 'gauge' }, () => Promise.resolve(1.5));
+    member.metric('unknown', { type: 'gauge' }, () => undefined);
+    member.metric('system.reserved', { type: 'gauge' }, () => 1);
+    expect(await member.readMetrics()).toEqual({ queue_length: 1.5 });
+    requests.inc({ status: 200, route: '/' });
+    expect(await member.readMetrics()).toEqual({ queue_length: 1.5, 'requests_total{route="/",status="200"}': 1 });
+  });
+
+  it('lets a test read a new value while an earlier call of the reader hangs', async () => {
+    const [member] = (await start(1)).members as TestMembers<1>;
+    let calls = 0;
+    member.metric('calls', { type: 'gauge' }, () => (++calls === 1 ? new Promise(() => undefined) : calls));
+    await expect.poll(() => calls, { timeout: 10_000 }).toBe(1);
+    expect(await member.readMetrics()).toEqual({ calls: 2 });
   });
 
   it('passes the errors of listeners to onError', async () => {

@@ -17,7 +17,7 @@ import { type Identity, nodeIdOf } from '../identity/identity.js';
 import { loadCertificateCheck, securedParts } from '../secured-parts.js';
 import type { NetworkSettings } from '../settings.js';
 import { requestIncrementalCollection } from '../transport/native-memory.js';
-import type { Network, TestNetworkOptions } from './api.js';
+import type { Network, TestMember, TestNetworkOptions } from './api.js';
 import { type ErrorListener, isolated, logTo } from './error-listener.js';
 import { startProgram } from './program.js';
 import { tcpFallbackError } from './tcp-fallback.js';
@@ -36,7 +36,7 @@ const joinTimeoutMs = 30_000;
 /** A member of a test network never starts again, so it need not remember anything. */
 const unsavedFile: StoredFile = { read: () => Promise.resolve(null), write: () => Promise.resolve() };
 
-export async function startTestMembers(count: number, options: TestNetworkOptions): Promise<Network[]> {
+export async function startTestMembers(count: number, options: TestNetworkOptions): Promise<TestMember[]> {
   if (!Number.isInteger(count) || count < 1 || count > maxMembers)
     throw new RangeError(`startTestNetwork needs a number of members from 1 to ${maxMembers}, but got ${count}.`);
   const { onError: listener, ...unknown } = options;
@@ -48,7 +48,7 @@ export async function startTestMembers(count: number, options: TestNetworkOption
     checkQuicCertificates: await loadCertificateCheck('auto', (reason) => onError(tcpFallbackError(reason))),
     onError,
   };
-  const members: Network[] = [];
+  const members: TestMember[] = [];
   try {
     while (members.length < count) members.push(await startMember(network, members));
     // A single member is the whole network, and need not wait for a peer.
@@ -60,7 +60,7 @@ export async function startTestMembers(count: number, options: TestNetworkOption
   }
 }
 
-async function startMember(network: TestNetwork, earlier: readonly Network[]): Promise<Network> {
+async function startMember(network: TestNetwork, earlier: readonly Network[]): Promise<TestMember> {
   const { onError } = network;
   const settings: NetworkSettings = {
     cluster,
