@@ -64,7 +64,9 @@ it('a restarted program is never alive with the labels of its previous run', asy
   await fleet.until(() => listAt(fleet, 'a').includes('b left'), '10s');
   const addresses: (string | undefined)[] = [];
   await inProgram(fleet, 'a', (network) =>
-    network.onMember(({ name, state, labels }) => name === 'b' && state === 'alive' && addresses.push(labels.address)),
+    network.onMember(
+      ({ name, state, labels }) => name === 'b' && state === 'alive' && addresses.push(labels['address']),
+    ),
   );
   node.start();
   await fleet.run('5s');
