@@ -15,8 +15,8 @@ export interface Gauge {
   readonly unit: string;
   /** Which part of the machine it is about; may be empty. */
   readonly note: string;
-  /** From 0 to 1. */
-  readonly share: number;
+  /** From 0 to 1; null if the value is no share and has no bar. */
+  readonly share: number | null;
   /** The severity of the finding that the value explains. */
   readonly severity: Finding['severity'] | null;
   /** The last hour of the value; null if the column has no trend. */
@@ -76,7 +76,9 @@ const emit = defineEmits<{ select: [] }>();
           <title>Last hour: {{ gauge.trend.text }}</title>
           <path :d="gauge.trend.path" /></svg
       ></span>
-      <span class="track"><span class="bar" :style="{ width: `${Math.ceil(100 * gauge.share)}%` }" /></span>
+      <span v-if="gauge.share !== null" class="track"
+        ><span class="bar" :style="{ width: `${Math.ceil(100 * gauge.share)}%` }"
+      /></span>
     </td>
   </tr>
 </template>

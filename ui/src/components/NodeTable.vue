@@ -6,7 +6,7 @@ import { formatCount, formatSpan } from '../domain/format.js';
 import { describePorts, summaryOf } from '../domain/machine-summary.js';
 import { ageSeconds } from '../domain/network-view.js';
 import { foldFine, rowOf, rowsOf, type NodeRow as Row, type SortColumn } from '../domain/node-rows.js';
-import { isAboutVital, maxOverviewNodes, type VitalName, vitalNames } from '../domain/vitals.js';
+import { hasVital, isAboutVital, maxOverviewNodes, type VitalName, vitalNames } from '../domain/vitals.js';
 import { useAllValues } from '../stores/all-values.js';
 import { useMachineSummaries } from '../stores/machine-summaries.js';
 import { useNetwork } from '../stores/network.js';
@@ -32,6 +32,8 @@ const showsFine = ref(false);
 const order = shallowRef<readonly string[]>([]);
 /** Nodes without a problem that have no row. */
 const fineCount = ref(0);
+/** The columns that apply to at least one row. */
+const vitals = shallowRef<readonly VitalName[]>([]);
 const facts = computed(() => ({
   findings: network.findingsByNode.value,
   all: all.value,
@@ -52,6 +54,7 @@ watch(
     const sorted = view === null ? [] : rowsOf(view, facts.value, page.search, page.sort);
     const folded = showsFine.value || isSmall.value || page.search !== '' ? sorted : foldFine(sorted, page.sort);
     order.value = folded.map(({ known }) => known.node.id);
+    vitals.value = vitalNames.filter((vital) => sorted.some(({ known }) => hasVital(known.node, vital)));
     fineCount.value = sorted.length - folded.length;
   },
   { immediate: true },
@@ -60,25 +63,27 @@ watch(
 const vitalTitles: Readonly<Record<VitalName, string>> = { cpu: 'CPU', memory: 'Memory', disk: 'Disk' };
 
 function gaugesOf(row: Row): Gauge[] {
-  return vitalNames.map((column): Gauge => {
+  return vitals.value.map((column): Gauge => {
+    if (!hasVital(row.known.node, column))
+      return { column, number: '', unit: '', note: '', share: null, severity: null, trend: null };
     const value = row.vitals[column];
     return {
       // Decimals matter only when a disk is nearly full.
       number: value === null ? '–' : (100 * value).toFixed(value > 0.99 && value < 1 ? 1 : 0),
       unit: value === null ? '' : '%',
-      ...(column === 'memory' && isReplica(row.known.node) && ownMemoryOf(row)),
       column,
       note: column === 'disk' && row.vitals.mountpoint !== '/' ? printable(row.vitals.mountpoint) : '',
       share: Math.min(1, value ?? 0),
       severity: row.findings.find((finding) => isAboutVital(finding, column))?.severity ?? null,
       trend: summaries.trend(row.known.node.id, column),
+      ...(column === 'memory' && isReplica(row.known.node) && ownMemoryOf(row)),
     };
   });
 }
 
 /** A replica has no total of memory, so its row shows the bytes of its process. */
-function ownMemoryOf({ known }: Row): Pick<Gauge, 'number' | 'unit'> {
-  return formatMetric(known.readings.get('process.memory.usage'), 'By', '');
+function ownMemoryOf({ known }: Row): Pick<Gauge, 'number' | 'unit' | 'share'> {
+  return { ...formatMetric(known.readings.get('process.memory.usage'), 'By', ''), share: null };
 }
 
 const newestRows = computed(() => {
@@ -110,7 +115,7 @@ function summaryFieldsOf({ known: { node } }: Row): { summary: string; ports: st
 const columns = computed((): readonly { column: SortColumn; text: string; kind: string }[] => [
   { column: 'state', text: 'State', kind: 'state' },
   { column: 'name', text: memberTitle.value, kind: 'name' },
-  ...vitalNames.map((column) => ({ column, text: vitalTitles[column], kind: `gauge of-${column}` })),
+  ...vitals.value.map((column) => ({ column, text: vitalTitles[column], kind: `gauge of-${column}` })),
 ]);
 /** The rows follow the records with the tick of the clock, and follow the user at once. */
 const rows = sampledOn([network.shownMs, order, rowLimit], () => newestRows.value);

@@ -6,7 +6,7 @@ import { formatQuantity } from './format.js';
 import { type Chart, chartsOf, explains } from './machine-charts.js';
 import { capacityOf, factsOf } from './machine-facts.js';
 import { idOf, metricOf, nodeOf } from './sample-network.fixture.js';
-import { vitalsOf } from './vitals.js';
+import { hasVital, vitalNames, vitalsOf } from './vitals.js';
 
 const diskId = (path: string) => `system.filesystem.utilization{system.filesystem.mountpoint="${path}"}`;
 const at = (path: string) => ({ attributes: { 'system.filesystem.mountpoint': path } });
@@ -126,4 +126,12 @@ describe('the chart of a file system', () => {
       'higher threshold 100 %',
     ]);
   });
+});
+
+it.each([
+  ['machine', {}, ['cpu', 'memory', 'disk']],
+  ['pod', { 'starling.replica': 'true' }, ['cpu', 'memory']],
+  ['program', { 'starling.mode': 'library' }, []],
+])('the row of a %s has only the columns that it can fill', (_, labels, columns) => {
+  expect(vitalNames.filter((vital) => hasVital(nodeOf(1, { labels }), vital))).toEqual(columns);
 });

@@ -1,5 +1,5 @@
 /** The three values that compare machines at a glance. */
-import { type Finding, isReplica } from '@starling/contract';
+import { type Finding, isProgram, isReplica } from '@starling/contract';
 import type { KnownNode } from './network-view.js';
 
 /** Up to this number, the page requests all values of all nodes, and shows the table beside the graph. */
@@ -7,6 +7,11 @@ export const maxOverviewNodes = 32;
 
 export const vitalNames = ['cpu', 'memory', 'disk'] as const;
 export type VitalName = (typeof vitalNames)[number];
+
+/** Returns false for a value that this kind of member never has: a pod has no disk, and a program measures no vital. */
+export function hasVital(node: KnownNode['node'], vital: VitalName): boolean {
+  return !isProgram(node) && (vital !== 'disk' || !isReplica(node));
+}
 
 /** Shares from 0 to 1; null if unknown. */
 export type Vitals = Readonly<Record<VitalName, number | null>> & {
