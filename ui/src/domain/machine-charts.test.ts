@@ -135,3 +135,7 @@ it.each([
 ])('the row of a %s has only the columns that it can fill', (_, labels, columns) => {
   expect(vitalNames.filter((vital) => hasVital(nodeOf(1, { labels }), vital))).toEqual(columns);
 });
+
+it('the page of a replica has no empty chart of a machine', () => {
+  expect(chartsOf(new Map([['jobs', metricOf('jobs')]]), [], true).map(({ title }) => title)).toEqual(['Jobs']);
+});

@@ -127,7 +127,7 @@ export function chartsOf(
     });
   const charts = [
     ...planned(isReplica ? ofReplica : beforeDisks),
-    ...fileSystemCharts(metrics),
+    ...fileSystemCharts(metrics).filter(({ lines }) => lines.length > 0 || !isReplica),
     ...planned(afterDisks),
   ];
   const drawn = new Set(charts.flatMap(({ lines }) => lines.flatMap(metricsOfLine)));

@@ -2,6 +2,7 @@ import type { Change, ListedSeriesMetric, SeriesResponse } from '@starling/contr
 import { expect, it } from 'vitest';
 import { changesOfChart } from './chart-changes.js';
 import { chartsOf } from './machine-charts.js';
+import { metricOf } from './sample-network.fixture.js';
 import {
   changeOf,
   croppedSeries,
@@ -98,6 +99,17 @@ it('the chart of a machine asks once for each metric, and finds each of its line
   };
   expect(seriesOfChart(chart, definitions, [datedSeries(answer, period, period.toMs)])).toEqual([
     ['write', { fromMs, stepMs: 60_000, values: [7] }],
+  ]);
+});
+
+it("a program's chart finds its line, although the storing node has added the program's name", () => {
+  const definitions = new Map([['jobs', metricOf('jobs', { attributes: { queue: 'mail' } })]]);
+  const chart = chartsOf(definitions, []).find(({ title }) => title === 'Jobs')!;
+  const lines = [{ name: 'queue=mail, starling.program=shop', series: 1, values: [7] }];
+  const answer = datedSeries({ ...response, metric: { ...response.metric, name: 'jobs' }, lines }, period, period.toMs);
+  const shop = { name: 'shop', labels: { 'starling.mode': 'library' } };
+  expect(seriesOfChart(chart, definitions, [answer], shop)).toEqual([
+    ['jobs', { fromMs, stepMs: 60_000, values: [7] }],
   ]);
 });
 

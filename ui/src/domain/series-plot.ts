@@ -2,8 +2,10 @@
 import {
   encodeLineName,
   includesTime,
+  isProgram,
   isRatio,
   type MetricInfo,
+  type NodeStatus,
   printable,
   type SeriesResponse,
   titledLines,
@@ -168,11 +170,15 @@ export function seriesOfChart(
   { lines }: Chart,
   definitions: ReadonlyMap<string, MetricInfo>,
   answers: readonly DatedSeries[],
+  member?: Pick<NodeStatus, 'name' | 'labels'>,
 ): [string, Series][] {
+  // The node that stores the series of a program adds the program's name as a label.
+  const added = member !== undefined && isProgram(member) ? { 'starling.program': member.name } : {};
   return lines.flatMap(({ metric: id }): [string, Series][] => {
     const info = definitions.get(id);
     const answer = answers.find(({ response }) => response.metric.name === info?.name);
-    const line = info && answer?.response.lines.find(({ name }) => name === encodeLineName(info.attributes));
+    const line =
+      info && answer?.response.lines.find(({ name }) => name === encodeLineName({ ...info.attributes, ...added }));
     if (answer === undefined || line === undefined) return [];
     return [[id, { fromMs: answer.fromMs, stepMs: 1_000 * answer.response.stepSeconds, values: line.values }]];
   });

@@ -15,6 +15,7 @@ import type { Period } from '../../domain/view-history.js';
 import type { HistoryWindow } from '../../stores/machine-history.js';
 import { useNetwork } from '../../stores/network.js';
 import { useSeries } from '../../stores/series.js';
+import { steadyComputed } from '../../stores/steady.js';
 import ChartCard from './ChartCard.vue';
 
 const props = defineProps<{
@@ -42,8 +43,13 @@ const { answer, error } = useSeries({
   isOnScreen: () => isOnScreen.value,
 });
 
+/** The view changes with each message, and the chart is drawn again only if these fields change. */
+const member = steadyComputed(() => {
+  const { name = '', labels = {} } = network.view.value?.nodes.get(props.nodeId)?.node ?? {};
+  return { name, labels };
+});
 const content = computed(() => {
-  const own = seriesOfChart(props.chart, props.definitions, answer.value ?? []);
+  const own = seriesOfChart(props.chart, props.definitions, answer.value ?? [], member.value);
   return contentOf(props.chart, { ...props.facts, series: new Map([...props.facts.series, ...own]) });
 });
 /** A machine with telemetry only keeps no series, which is no news on each of its charts. */

@@ -59,7 +59,8 @@ const fitting = fittingRange(
 const { range, timeWindow } = useChartWindow(fitting);
 const cursorMs = ref<number | null>(null);
 const isRunning = computed(() => endedMs.value === null);
-const mayAsk = computed(() => isRunning.value && isBeyondSamples(timeWindow.value));
+/** A node stores the series of a program, so they outlast the program. */
+const mayAsk = computed(() => (isRunning.value || isProgram(props.known.node)) && isBeyondSamples(timeWindow.value));
 
 const history = useMachineHistory(nodeId, () => timeWindow.value);
 const changes = useMachineChanges(nodeId);
@@ -91,7 +92,11 @@ watch(
   () => {
     const { value: answer } = history.answer;
     definitions.value = new Map([...(answer?.metrics ?? []), ...(props.details.newest.value?.metrics ?? [])]);
-    charts.value = chartsOf(definitions.value, props.findings, isReplica(props.known.node));
+    charts.value = chartsOf(
+      definitions.value,
+      props.findings,
+      isReplica(props.known.node) || isProgram(props.known.node),
+    );
     const { findings, incidents } = props;
     drafts.value = charts.value.flatMap((chart) => {
       const median = medians.answer.value?.get(comparedLine(chart) ?? '');
@@ -110,6 +115,8 @@ const oldestMs = computed(() => Math.min(...starts.value));
 /** Unless the user chose a range, the charts of a node that has just started are not mostly empty. */
 const isCropped = computed(() => {
   const { fromMs = 0, toMs = 0 } = history.answer.value?.period ?? {};
+  // The replicated history has only 15 minutes of a program, so its first value does not tell when the program began.
+  if (mayAsk.value && isProgram(props.known.node)) return false;
   return page.range === null && page.zoom === null && oldestMs.value > (3 * fromMs + toMs) / 4 && oldestMs.value < toMs;
 });
 
