@@ -92,7 +92,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await waitForText(
       page,
       'graph-legend',
-      /^Each arrow is a measured delivery.* \d+ connections, and no central server/,
+      /^Each arrow is a measured delivery.* \d+ connections known from 6 of 7 members, and no central server/,
     );
     await waitForText(page, 'trace-sentence', /^A record of (?:node-\d|shop) reaches all members in /);
     await page.locator('[data-arrow="app-1 on node-3 needs database on node-5"]').waitFor({ state: 'attached' });
@@ -121,6 +121,14 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
 
   it('charts the numbers that the shop publishes through the library, and verifies their signature', async () => {
     const page = await open();
+    const label = page.locator('[data-machine=shop]');
+    await label.getByText(/^orders: [\d.]+ \/s$/).waitFor();
+    expect(await row(page, 'shop').locator('.track').count()).toBe(0);
+    await page.getByRole('link', { name: 'Enlarge' }).click();
+    await page.getByRole('button', { name: 'Choose a metric' }).click();
+    await page.getByRole('menuitemradio', { name: 'Shop open requests' }).click();
+    await label.getByText(/^\d+ · /).waitFor();
+    await page.getByRole('link', { name: 'Overview' }).first().click();
     await row(page, 'shop').getByRole('link').press('Enter');
     await waitForVerdict(page, 'verified');
     await page.locator('[data-title*="orders" i]').waitFor();

@@ -28,6 +28,8 @@ export interface KnownNode extends Measured {
   readonly node: ShownNode;
   /** When `node` was received, page clock, milliseconds. Its ages are relative to this time. */
   readonly readAtMs: number;
+  /** The first metric of a program. It stays out of `readings`, which has the same metrics for all nodes. */
+  readonly firstMetric?: Measured | undefined;
 }
 
 export interface NetworkView {
@@ -118,6 +120,11 @@ function* nodesOf(
   const asOfMs = Date.parse(asOf.time);
   const { readAtMs } = known;
   const values = Object.entries(records.values);
+  const programValues = new Map(
+    Object.entries(records.programs ?? {}).flatMap(([metric, { node, value }]) =>
+      node.map((number, i) => [number, { [metric]: value[i] ?? null }] as const),
+    ),
+  );
   for (const [i, number] of records.node.entries()) {
     const id = known.ids.get(number);
     const before = id === undefined ? undefined : known.nodes.get(id);
@@ -134,7 +141,10 @@ function* nodesOf(
       slowSampleTime: timeBefore(asOfMs, records.slowSampleAgoMs[i]),
       values: Object.fromEntries(values.map(([metric, column]) => [metric, column[i] ?? null])),
     };
-    yield [id, { node, readings: readingsOf(node, known.metrics, before), readAtMs }];
+    const ownValues = programValues.get(number);
+    const sample = ownValues && { ...node, values: ownValues };
+    const firstMetric = sample && { node: sample, readings: readingsOf(sample, known.metrics, before?.firstMetric) };
+    yield [id, { node, readings: readingsOf(node, known.metrics, before), readAtMs, firstMetric }];
   }
 }
 
@@ -205,7 +215,12 @@ function withMetrics(
 ): ReadonlyMap<string, MetricInfo> {
   if (added.length === 0) return metrics;
   const used = new Set(
-    metrics.size < maxMetrics ? [] : [...nodes.values()].flatMap(({ readings }) => [...readings.keys()]),
+    metrics.size < maxMetrics
+      ? []
+      : [...nodes.values()].flatMap(({ readings, firstMetric }) => [
+          ...readings.keys(),
+          ...(firstMetric?.readings.keys() ?? []),
+        ]),
   );
   const kept = metrics.size < maxMetrics ? metrics : [...metrics].filter(([id]) => used.has(id));
   return new Map([...kept, ...added]);

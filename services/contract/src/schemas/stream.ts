@@ -28,21 +28,30 @@ const numbers = { type: 'array', items: { type: 'integer' } } as const;
 const numbersOrNull = { type: 'array', items: { type: ['number', 'null'] } } as const;
 
 /** The newest records of several nodes. All lists have the same order, which makes them small when compressed. */
-export const streamedRecords = object({
-  node: { ...numbers, description: 'The numbers of the nodes' },
-  ageMs: { ...numbers, description: 'See `ageSeconds` of a node' },
-  incarnation: numbers,
-  sequence: numbers,
-  hops: numbers,
-  via: { ...numbersOrNull, description: 'The number of the peer that delivered the record first' },
-  sampleAgoMs: { ...numbersOrNull, description: 'From `sampleTime` of the node to `asOf.time`' },
-  slowSampleAgoMs: { ...numbersOrNull, description: 'From `slowSampleTime` of the node to `asOf.time`' },
-  values: {
-    type: 'object',
-    additionalProperties: numbersOrNull,
-    description: 'The values of the main metrics, by id. `GET /v1/metrics/{id}` returns any other metric of all nodes',
+export const streamedRecords = object(
+  {
+    node: { ...numbers, description: 'The numbers of the nodes' },
+    ageMs: { ...numbers, description: 'See `ageSeconds` of a node' },
+    incarnation: numbers,
+    sequence: numbers,
+    hops: numbers,
+    via: { ...numbersOrNull, description: 'The number of the peer that delivered the record first' },
+    sampleAgoMs: { ...numbersOrNull, description: 'From `sampleTime` of the node to `asOf.time`' },
+    slowSampleAgoMs: { ...numbersOrNull, description: 'From `slowSampleTime` of the node to `asOf.time`' },
+    values: {
+      type: 'object',
+      additionalProperties: numbersOrNull,
+      description:
+        'The values of the main metrics, by id. `GET /v1/metrics/{id}` returns any other metric of all nodes',
+    },
+    programs: {
+      type: 'object',
+      additionalProperties: object({ node: numbers, value: numbersOrNull }),
+      description: 'The first metric of each program, by id: the numbers of the programs, and their values',
+    },
   },
-});
+  ['programs'],
+);
 
 /** First message of a stream. Sent again when a client is too far behind to catch up by changes. */
 export const snapshotMessage = object(

@@ -1,5 +1,5 @@
 import type { ChangesMessage, NodeSummary, SnapshotMessage, StreamedNode, StreamedRecords } from '@starling/contract';
-import { mainMetrics } from '@starling/contract';
+import { isProgram, mainMetrics } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { NetworkReader } from '@starling/telemetry/view/network-reader';
 import { apiLimits } from './api-limits.js';
@@ -8,6 +8,8 @@ import type { Changes, Journal } from './journal.js';
 import { jsonPieces } from './json-body.js';
 
 const streamedMetrics: ReadonlySet<string> = new Set(mainMetrics);
+/** The default metrics of prom-client, which usually precede the program's own metrics in a registry. */
+const runtimeMetric = /^(?:process|nodejs)_/;
 
 /** JSON text. A large message comes in pieces, which read each node when its turn comes; later frames repeat what changes meanwhile. */
 export type MessageText = string | Iterable<string>;
@@ -80,6 +82,7 @@ export class StreamMessages {
       const node = this.#view.node(id, streamedMetrics);
       if (node === null) continue;
       records.add(node);
+      if (isProgram(node)) records.addFirstMetric(id, this.#view.node(id)?.values ?? {});
       yield hasNewState(id) ? this.#nodeOf(node) : undefined;
     }
   }
@@ -143,9 +146,12 @@ export class StreamMessages {
 
 /** Collects the `records` of a message. */
 class RecordColumns {
+  /** The object has no prototype, because a program may call its metric `constructor`. */
+  readonly #programs = Object.create(null) as NonNullable<StreamedRecords['programs']>;
   readonly columns: StreamedRecords = {
     ...{ node: [], ageMs: [], incarnation: [], sequence: [], hops: [], via: [], sampleAgoMs: [], slowSampleAgoMs: [] },
     values: Object.fromEntries(mainMetrics.map((id) => [id, []])),
+    programs: this.#programs,
   };
   readonly #nowMs: number;
   readonly #numberOf: (id: NodeId) => number;
@@ -167,6 +173,16 @@ class RecordColumns {
     columns.sampleAgoMs.push(this.#agoMs(node.sampleTime));
     columns.slowSampleAgoMs.push(this.#agoMs(node.slowSampleTime));
     for (const id of mainMetrics) columns.values[id]?.push(node.values[id] ?? null);
+  }
+
+  /** Adds one value of a program. A program may have 128 series, and all of them would make the stream large. */
+  addFirstMetric(program: NodeId, values: NodeSummary['values']): void {
+    const ids = Object.keys(values);
+    const id = ids.find((metric) => !runtimeMetric.test(metric)) ?? ids[0];
+    if (id === undefined) return;
+    const column = (this.#programs[id] ??= { node: [], value: [] });
+    column.node.push(this.#numberOf(program));
+    column.value.push(values[id] ?? null);
   }
 
   #agoMs(time: string | null): number | null {

@@ -3,7 +3,7 @@ import type { NodeId } from '@starling/gossip';
 import type { WebSocket } from '@starling/http';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeSocket } from '../../../../test/support/web-socket.js';
-import { findingsOfView } from '../../../../test/support/network-view.js';
+import { createView, findingsOfView, other, third } from '../../../../test/support/network-view.js';
 import { NetworkState } from '@starling/telemetry/view/network-state';
 import { apiLimits } from './api-limits.js';
 import { Streams } from './streams.js';
@@ -101,6 +101,24 @@ describe('a stream', () => {
       refused: null,
     });
     expect(last(socket).events).toHaveLength(2);
+  });
+
+  it('carries one value of each program: the first that is no default metric of prom-client', async () => {
+    const fixture = createView();
+    const metrics = ['process_open_fds', 'queue', 'orders'].map(
+      (name) => ({ name, attributes: {}, unit: '1', type: 'gauge', exponent: 0 }) as const,
+    );
+    const publish = (origin: NodeId, labels: Record<string, string>): void => {
+      const descriptor = { name: 'shop', version: '1', labels, metrics, slowMetrics: [] };
+      const sample = { descriptorSequence: 1, multiples: [20, 7, 300] };
+      fixture.apply(fixture.core.merge({ origin, via: origin, sequence: 1, descriptor, sample }, 1_000));
+    };
+    publish(other, {});
+    publish(third, { 'starling.mode': 'library' });
+    await streams.close();
+    streams = new Streams(fixture.view, findingsOfView(fixture.view), 'starling', { now });
+    const { nodes, records } = first(connect());
+    expect(records.programs).toEqual({ queue: { node: [nodes.find(({ id }) => id === third)?.number], value: [7] } });
   });
 
   it('causes no frames before its first client connects', () => {

@@ -31,6 +31,10 @@ const page = usePage();
 const viewport = useWindowSize();
 const count = computed(() => network.view.value?.nodes.size ?? 0);
 
+const hasProgramNumbers = computed(() =>
+  [...(network.view.value?.nodes.values() ?? [])].some(({ firstMetric }) => firstMetric !== undefined),
+);
+
 const sentenceSize = useElementSize(useTemplateRef<HTMLElement>('sentenceLine'));
 /** The sentence never shrinks, because the graph below it would jump whenever a long name wraps. */
 const sentenceHeight = computed<number>((before) => Math.max(before ?? 0, sentenceSize.height.value));
@@ -57,6 +61,7 @@ const legend = computed(() => {
     trace !== null && `Each arrow is a measured delivery${slowdown > 1 ? `, played ${slowdown} times slower` : ''}.`,
     reporters > 0 && `Grey lines: ${connections}${source}, and no central server.${dashes}`,
     `Values: ${network.metric.value?.title ?? 'none'}, and their age in this view.`,
+    hasProgramNumbers.value && 'Programs name their own.',
   ]
     .filter(Boolean)
     .join(' ');

@@ -19,6 +19,14 @@ const emit = defineEmits<{ select: []; point: [isPointed: boolean] }>();
 const page = usePage();
 const address = computed(() => page.addressOf(props.id));
 const isShown = computed(() => props.isChosen || props.spot.labelWidth > 0);
+/** The name of a program's metric leaves this many pixels for the value, but keeps at least eight letters. */
+const valueWidth = 40;
+const note = computed(() => {
+  const { ownMetric, note: value } = props.look;
+  if (ownMetric === undefined) return value;
+  const width = props.isChosen ? Infinity : Math.max(56, props.spot.labelWidth - valueWidth);
+  return `${fitName(ownMetric, '', width)}: ${value}`;
+});
 </script>
 
 <template>
@@ -39,7 +47,7 @@ const isShown = computed(() => props.isChosen || props.spot.labelWidth > 0);
       @blur="emit('point', false)"
     >
       <strong>{{ isChosen || !isShown ? look.name : fitName(look.name, place, spot.labelWidth) }}</strong>
-      <span v-if="isShown" :class="look.style.state === 'alive' ? 'secondary' : look.style.state">{{ look.note }}</span>
+      <span v-if="isShown" :class="look.style.state === 'alive' ? 'secondary' : look.style.state">{{ note }}</span>
     </a>
     <span v-if="traceNote !== '' || look.tags.length > 0" class="tags">
       <span v-for="tag in look.tags" :key="tag" :class="{ warning: tag === 'only way' }">{{ tag }}</span>

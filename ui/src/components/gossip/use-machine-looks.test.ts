@@ -1,8 +1,9 @@
+import type { SnapshotMessage } from '@starling/contract';
 import { afterEach, expect, it, vi } from 'vitest';
 import { computed } from 'vue';
 import { meshOf } from '../../domain/mesh.js';
 import { viewOfSnapshot } from '../../domain/network-view.js';
-import { idOf, nodeOf, snapshotOf } from '../../domain/sample-network.fixture.js';
+import { changesOf, idOf, metricOf, nodeOf, snapshotOf } from '../../domain/sample-network.fixture.js';
 import { NetworkRig } from '../../stores/network-rig.fixture.js';
 import { useMachineLooks } from './use-machine-looks.js';
 
@@ -28,4 +29,27 @@ it.each([
   }
   expect(notes.size - 1).toBe(changes);
   expect(looks?.value.get(idOf(0))?.tags).toEqual(['this view']);
+});
+
+it('a program shows the rate of its own counter by name, while the machines keep the chosen metric', async () => {
+  const labels = { 'starling.mode': 'library' };
+  const shopAt = (second: number) => nodeOf(1, { labels, values: {}, sampleTime: `2026-11-24T12:00:0${second}.000Z` });
+  const withOrders = <Message extends Pick<SnapshotMessage, 'records'>>(message: Message, orders: number): string => {
+    const programs = { orders_total: { node: message.records.node.slice(-1), value: [orders] } };
+    return JSON.stringify({ ...message, records: { ...message.records, programs } });
+  };
+  const cpu = 'system.cpu.utilization';
+  const metrics = { [cpu]: metricOf(cpu), orders_total: metricOf('orders_total', { type: 'counter' }) };
+  const snapshot = snapshotOf([nodeOf(0), shopAt(0)], { metrics });
+  const mesh = meshOf({ view: viewOfSnapshot(snapshot, 0), reports: [], gossiped: null, sides: [] });
+  const places = computed(() => mesh.places);
+  const hinges = computed(() => []);
+  let looks: ReturnType<typeof useMachineLooks> | undefined;
+  rig = new NetworkRig('', undefined, () => (looks = useMachineLooks(() => mesh, places, hinges)));
+  rig.receive(withOrders(snapshot, 10));
+  rig.receive(withOrders(changesOf({ nodes: [shopAt(2)] }), 16));
+  await vi.advanceTimersByTimeAsync(2_000);
+  expect(looks?.value.get(idOf(1))).toMatchObject({ ownMetric: 'orders', note: '3 /s', style: { fill: null } });
+  expect(looks?.value.get(idOf(0))).not.toHaveProperty('ownMetric');
+  expect(rig.network.metric.value?.id).toBe(cpu);
 });

@@ -1,9 +1,11 @@
 /** How each machine of the graph looks: its symbol, and the texts of its label. */
 import { computed, type ComputedRef, type Ref, watch } from 'vue';
+import { printable } from '@starling/contract';
 import { colourAt, positionIn } from '../../domain/colour-scale.js';
 import { shortAge, shortQuantity } from '../../domain/graph-scene.js';
 import type { Mesh } from '../../domain/mesh.js';
 import type { Hinge } from '../../domain/mesh-answers.js';
+import { shownMetric } from '../../domain/metric-choice.js';
 import { ageSeconds, freshIntervals, type KnownNode, nameOf, type NetworkView } from '../../domain/network-view.js';
 import { stateText } from '../../domain/node-state.js';
 import { useNetwork } from '../../stores/network.js';
@@ -16,6 +18,8 @@ export interface MachineLook {
   readonly style: Omit<NodeStyle, 'isReached'>;
   /** The chosen value and its age, or the state of a machine that does not report. */
   readonly note: string;
+  /** The name of the metric in `note`, if a program shows its own number instead of the chosen metric. */
+  readonly ownMetric?: string;
   readonly tags: readonly string[];
 }
 
@@ -24,6 +28,23 @@ const joinedMs = 30_000;
 const colourSteps = 12;
 /** A graph with more machines shows new values only every two seconds, because each new label and colour is painted. */
 const maxMachinesEachSecond = 16;
+
+/** Returns the first metric of a program with its value, or null for a member that has no such metric. */
+function ownNumberOf({ metrics }: NetworkView, known: KnownNode): Pick<MachineLook, 'note' | 'ownMetric'> | null {
+  const [[id, value] = ['', null]] = known.firstMetric?.readings ?? [];
+  const info = metrics.get(id);
+  if (info === undefined) return null;
+  // The value of a counter is its rate, so the name loses its `_total`.
+  const name = info.type === 'counter' ? info.name.replace(/_total$/, '') : info.name;
+  // The label has little room, and its first line already has the program's name.
+  const prefix = `${known.node.name}_`;
+  return {
+    ownMetric: printable(
+      [name.startsWith(prefix) ? name.slice(prefix.length) : name, ...Object.values(info.attributes)].join(' '),
+    ),
+    note: value === null ? '–' : shortQuantity(value, shownMetric(id, info)),
+  };
+}
 
 /** The looks change with the clock, and not with each message of the stream. They stand still during a pause. */
 export function useMachineLooks(
@@ -76,6 +97,7 @@ export function useMachineLooks(
           ? `${quantity} · ${shortAge(recordSeconds + network.readingLagSeconds(id))}`
           : `${stateText(known.node)} · ${shortAge(recordSeconds)}`,
       tags: tagsOf(id, role),
+      ...(state === 'alive' && value === null && ownNumberOf(view, known)),
     };
   }
 
