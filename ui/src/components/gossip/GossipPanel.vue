@@ -61,7 +61,7 @@ const legend = computed(() => {
     trace !== null && `Each arrow is a measured delivery${slowdown > 1 ? `, played ${slowdown} times slower` : ''}.`,
     reporters > 0 && `Grey lines: ${connections}${source}, and no central server.${dashes}`,
     `Values: ${network.metric.value?.title ?? 'none'}, and their age in this view.`,
-    hasProgramNumbers.value && 'Programs name their own.',
+    hasProgramNumbers.value && 'A program shows its own metric.',
   ]
     .filter(Boolean)
     .join(' ');
