@@ -7,6 +7,7 @@ import { encodeQuestion } from '../../../services/telemetry/src/series/payloads.
 import type { StepRange } from '../../../services/telemetry/src/series/store/series-file.js';
 import { Losses } from '../../../services/telemetry/src/series/store/losses.js';
 import type { SeriesStore } from '../../../services/telemetry/src/series/store/series-store.js';
+import type { StepValues } from '../../../services/telemetry/src/series/store/step-totals.js';
 import type { MadeUpSystem } from './made-up-shop.js';
 import type { MadeUpView } from './made-up-view.js';
 
@@ -68,14 +69,13 @@ function storeOf(all: readonly MadeUpSeries[]): SeriesStore {
     wanted: readonly MadeUpSeries[],
     { fromMs, stepMs, steps }: StepRange,
     _statistic: string,
-    visit: (series: MadeUpSeries, values: Float64Array) => void,
+    visit: (series: MadeUpSeries, values: StepValues, firstMeasuredStep: number) => void,
   ): Promise<void> => {
     const timesMs = Float64Array.from({ length: steps }, (_, step) => fromMs + (step + 0.5) * stepMs);
-    for (const series of wanted)
-      visit(
-        series,
-        timesMs.map((atMs) => (atMs < Date.now() - keptMs ? Number.NaN : series.valueAt(atMs))),
-      );
+    for (const series of wanted) {
+      const values = timesMs.map((atMs) => (atMs < Date.now() - keptMs ? Number.NaN : series.valueAt(atMs)));
+      visit(series, { values, partial: new Map() }, 0);
+    }
     return Promise.resolve();
   };
   const file = { idleMinutesOf: () => 0 };
