@@ -53,3 +53,10 @@ it('a rate is taken over enough time that neither rounding nor a late sample dec
   // The last total was read 3 s after the previous total, but published only 1 s after it.
   expect(ratesOf(true, [0, 60_000, 61_000], [100, 400, 415]).slice(-2)).toEqual([5, expect.closeTo(5, 0)]);
 });
+
+it('no rate begins at the zero with which a new counter is first published', () => {
+  const timesMs = [0, 30_000, 45_000, 60_000, 75_000, 90_000];
+  const values = timesMs.map((atMs) => (atMs === 0 ? 0 : 600 + atMs / 25));
+  const samples = { timesMs, waitedMs: [], values, unbrokenMs: timesMs, incarnations: timesMs.map(() => 1) };
+  expect(new Set(sampledValues(samples, { type: 'counter', slow: true }, 0).means)).toEqual(new Set([undefined, 40]));
+});

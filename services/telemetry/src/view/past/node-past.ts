@@ -62,7 +62,7 @@ export function sampledValues(
   definition: Pick<MetricInfo, 'type' | 'slow'> | undefined,
   offsetMs: number,
 ): PastValues {
-  const filled = withSkippedValues(samples, definition?.type);
+  const filled = withSkippedValues(samples, definition);
   const { timesMs, values } = filled;
   const means = definition?.type === 'counter' ? ratesOf(filled, definition.slow === true) : values;
   return {
@@ -82,9 +82,7 @@ function ratesOf(samples: FilledValues, isSlow: boolean): (number | undefined)[]
   let base = 0;
   return totals.map((total, i) => {
     const ageOf = (index: number): number => (measuredAtMs[i] as number) - (measuredAtMs[index] as number);
-    if (followsBreak[i] === true) base = i;
-    // A new counter of a user is published as zero, although it has had its first events by then.
-    if (total < (totals[i - 1] ?? 0) || (i === 1 && isSlow && totals[0] === 0)) base = i;
+    if (followsBreak[i] === true || total < (totals[i - 1] ?? 0)) base = i;
     while (base < i && ageOf(base + 1) > windowMs) base += 1;
     return ageOf(base) > windowMs ? (1_000 * (total - (totals[base] as number))) / ageOf(base) : undefined;
   });
@@ -94,7 +92,10 @@ function ratesOf(samples: FilledValues, isSlow: boolean): (number | undefined)[]
  * Fills in the measurements that a calm node has not published, so that a chart has gaps only for outages. The skipped
  * measurements showed no change: a gauge kept its value, and a counter grew steadily.
  */
-function withSkippedValues(samples: SampledValues, type: MetricInfo['type'] | undefined): FilledValues {
+function withSkippedValues(
+  samples: SampledValues,
+  definition: Pick<MetricInfo, 'type' | 'slow'> | undefined,
+): FilledValues {
   const timesMs: number[] = [];
   const values: number[] = [];
   const measuredAtMs: number[] = [];
@@ -108,18 +109,20 @@ function withSkippedValues(samples: SampledValues, type: MetricInfo['type'] | un
     const wasHeard = Math.min(gapMs, recentSampleLimits.unbrokenMs) <= Math.max(maxIdleGapMs, unbrokenMs);
     const hasSkipped = isSameRun && gapMs > maxIdleGapMs && gapMs <= Math.min(maxCalmGapMs, unbrokenMs);
     const steps = hasSkipped ? Math.max(2, Math.round(gapMs / limits.idleIntervalMs)) : 1;
+    // A new counter of a user is published as zero, although it has had its first events by then.
+    const followsFirstZero = i === 1 && definition?.slow === true && previous === 0;
     const toMs = atMs - (samples.waitedMs[i] ?? 0);
     const fromMs = measuredAtMs.at(-1) ?? toMs;
     for (let step = 1; step < steps; step++) {
       measuredAtMs.push(fromMs + ((toMs - fromMs) * step) / steps);
       timesMs.push(atMs - gapMs * (1 - step / steps));
-      values.push(type === 'counter' ? previous + ((value - previous) * step) / steps : previous);
-      followsBreak.push(false);
+      values.push(definition?.type === 'counter' ? previous + ((value - previous) * step) / steps : previous);
+      followsBreak.push(followsFirstZero);
     }
     measuredAtMs.push(toMs);
     timesMs.push(atMs);
     values.push(value);
-    followsBreak.push(!isSameRun || !wasHeard);
+    followsBreak.push(!isSameRun || !wasHeard || followsFirstZero);
   }
   return { timesMs, measuredAtMs, values, followsBreak };
 }
