@@ -17,3 +17,11 @@ it('an application with ever new labels takes bounded memory, and a rare counter
   }
   expect(recorder.measure([{ metric: rare, value: 960 }], 480_000)).toMatchObject([{ value: 2 }]);
 });
+
+it("a replica's number that is used again has no rate for the time in which no replica had that number", () => {
+  const recorder = new SeriesRecorder();
+  const metric = { name: 'orders_total', attributes: {}, unit: '1', type: 'counter' } as const;
+  const ratesAt = (second: number, value: number): number[] =>
+    recorder.measure([{ metric, value, source: applicationSource('web') }], 1_000 * second).map((one) => one.value);
+  expect([ratesAt(0, 7_000), ratesAt(15, 7_450), ratesAt(215, 450), ratesAt(230, 900)]).toEqual([[], [30], [], [30]]);
+});

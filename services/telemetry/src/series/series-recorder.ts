@@ -105,6 +105,8 @@ function update(series: Tracked, { value, beganAtMs }: RecorderInput, nowMs: num
   series.seconds = isFirst ? 1 : Math.max(elapsedMs / 1_000, 0.001);
   // A rate needs an earlier total.
   if (increase !== undefined && (isFirst || elapsedMs <= 0)) return false;
+  // The total under a replica's number falls only when that number is used again, so the series did not exist in between.
+  if (series.increase?.change === 'reset' && isOfApplication([series.source])) return false;
   series.value = increase === undefined ? value : increase / series.seconds;
   return true;
 }
