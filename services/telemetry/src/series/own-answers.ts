@@ -18,7 +18,7 @@ import { type HistorySources, networkTimeMs, readReplicated } from './replicated
 import { tiers } from './store/layout.js';
 import { levelOf, type StepRange } from './store/series-file.js';
 import type { SeriesStore, StoredSeries } from './store/series-store.js';
-import type { StepValues } from './store/step-totals.js';
+import type { Beginning, StepValues } from './store/step-totals.js';
 
 export interface OwnAnswersOptions extends HistorySources, Needs<'beginLongLoop'> {
   readonly self: NodeId;
@@ -124,16 +124,23 @@ export class OwnAnswers {
     const earlier = new Map(replicated.map((found) => [found.id, found]));
     const unmeasured = new Uint8Array(question.range.steps);
     let filledSteps = 0;
-    const visit = ({ id, entry }: StoredSeries, steps: StepValues, firstMeasuredStep: number): void => {
-      // The replicated history is coarser, and would show a new series in steps in which the node has seen no such series.
-      steps.values.set(earlier.get(id)?.values.subarray(0, firstMeasuredStep) ?? []);
-      if (earlier.has(id)) filledSteps = Math.max(filledSteps, firstMeasuredStep);
+    let storeBeginning: Beginning | undefined;
+    const visit = ({ id, entry }: StoredSeries, steps: StepValues, beginning: Beginning): void => {
+      const past = valuesBefore(beginning, earlier.get(id)?.values);
+      steps.values.set(past);
+      filledSteps = Math.max(filledSteps, past.length);
+      if (beginning.rowStep < (storeBeginning?.rowStep ?? Infinity)) storeBeginning = beginning;
       earlier.delete(id);
       add(entry.attributes, steps);
     };
     const { store } = this.#options;
     await store.read(series, question.range, question.statistic, visit, unmeasured);
-    for (const { labels, values } of earlier.values()) add(labels, { values });
+    // A series that the store lacks has ended before the store began, unless a limit has kept the series out.
+    const end = store.losses.cutOf(question.metric) === undefined ? storeBeginning : undefined;
+    for (const { labels, values } of earlier.values()) {
+      const { length } = end === undefined ? values : valuesBefore(end, values);
+      add(labels, { values: values.fill(Number.NaN, length) });
+    }
     for (const { values } of replicated)
       for (let step = 0; step < filledSteps; step++) if (!Number.isNaN(values[step])) unmeasured[step] = 0;
     const sourcesOfRates = series.flatMap(({ entry }) => (entry.unit.endsWith('/s') ? entry.source : []));
@@ -161,6 +168,16 @@ export class OwnAnswers {
     const largest: readonly Line[] = largestFirst(totals.lines, question, unit).slice(0, limit);
     return (name) => largest.length < limit || largest.some((line) => line.name === name);
   }
+}
+
+/**
+ * Returns the replicated values of a series from before the store began. Later values are left out, because the replicated
+ * history is coarser, and would show a series in steps in which the node has seen no such series.
+ */
+function valuesBefore({ rowStep, valueStep }: Beginning, values: Float64Array = new Float64Array()): Float64Array {
+  // A series that began with the store has all its values in the store. Its recent samples would expire, and so change a link.
+  const isOlderThanStore = !values.subarray(0, valueStep).every(Number.isNaN);
+  return values.subarray(0, isOlderThanStore ? rowStep : 0);
 }
 
 /** Widens a range of at least half a day to whole half hours, which have a thirtieth of the rows of minutes. */

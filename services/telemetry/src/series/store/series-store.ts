@@ -7,7 +7,7 @@ import { encodeEntry, fileBytes, minuteMs, type SeriesDefinition, slotsPerFile, 
 import { Losses } from './losses.js';
 import { chooseReplaced } from './room.js';
 import { SeriesFile, type SlotSeries, type Statistic, type StepRange } from './series-file.js';
-import type { StepValues } from './step-totals.js';
+import type { Beginning, StepValues } from './step-totals.js';
 
 export const maxSeries = 2_000;
 export const seriesFiles = { name: 'series-0', maxBytes: fileBytes, content: 'series of this machine' } as const;
@@ -156,7 +156,7 @@ export class SeriesStore {
     wanted: readonly StoredSeries[],
     range: StepRange,
     statistic: Statistic,
-    visit: (series: StoredSeries, values: StepValues, firstMeasuredStep: number) => void,
+    visit: (series: StoredSeries, values: StepValues, beginning: Beginning) => void,
     unmeasured?: Uint8Array,
   ): Promise<void> {
     for (const [file, ofFile] of groupBy(wanted, (series) => series.file)) {
@@ -168,7 +168,7 @@ export class SeriesStore {
         statistic,
         this.#wallMs,
       );
-      present.forEach((series, i) => visit(series, totals.valuesOf(i), totals.firstMeasuredStep));
+      present.forEach((series, i) => visit(series, totals.valuesOf(i), totals.beginning));
       if (unmeasured !== undefined) totals.markUnmeasured(unmeasured, this.#wallMs, file === this.#files.get(0));
     }
   }

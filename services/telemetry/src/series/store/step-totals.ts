@@ -5,7 +5,7 @@
 import { type Coverage, isWhole, wholeSpan, joinCoverages, shareOf, whole, type Window } from '../coverage.js';
 import { decodeValue, missingCode } from '../value-code.js';
 import type { PartialSlots } from './coverage-block.js';
-import { type Entry, maximumCodeAt, meanCodeAt, minuteMs } from './layout.js';
+import { type Entry, maximumCodeAt, meanCodeAt, minuteMs, slotsPerFile } from './layout.js';
 import { coveredSecondsOf, type Row } from './open-interval.js';
 
 export type Statistic = 'mean' | 'max';
@@ -22,6 +22,12 @@ export interface StepValues {
   readonly values: Float64Array;
   /** The coverage of each step that has a value, if the series existed for only a part of that step. */
   readonly partial: ReadonlyMap<number, Coverage>;
+}
+
+/** The steps in which a file begins within a range. The first row of a store also has the values of a short minute before it. */
+export interface Beginning {
+  readonly rowStep: number;
+  readonly valueStep: number;
 }
 
 interface AddedRow extends Window {
@@ -71,12 +77,18 @@ export class StepTotals {
     return step === -1 ? this.#measuredSeconds.length : step;
   }
 
+  get beginning(): Beginning {
+    const { fromMs, stepMs } = this.#range;
+    const rowStep = this.firstMeasuredStep;
+    return { rowStep, valueStep: Math.max(0, Math.min(rowStep, Math.floor((this.#firstMs - fromMs) / stepMs))) };
+  }
+
   /** @param window the Unix times that the row stands for */
   addRow({ bytes, header, partial }: Row, window: Window): void {
     const step = Math.floor((window.from - this.#range.fromMs) / this.#range.stepMs);
     const rows = this.#rows[step];
     if (rows === undefined) return;
-    this.#firstMs = Math.min(this.#firstMs, window.to - 1_000 * header.seconds, firstCoveredMs(window, partial));
+    this.#firstMs = Math.min(this.#firstMs, window.to - 1_000 * header.seconds, firstCoveredMs(window, bytes, partial));
     const totals = this.#totals;
     const weights = this.#weights;
     const slots = this.#slots;
@@ -160,9 +172,11 @@ export class StepTotals {
 }
 
 /** The first half hour and the first day of a file may have an outage, so only their coverages tell when they began. */
-function firstCoveredMs({ from, to }: Window, partial: PartialSlots): number {
-  let units = Number.POSITIVE_INFINITY;
-  for (const coverage of partial.values()) units = Math.min(units, coverage[0]?.[0] ?? units);
+function firstCoveredMs({ from, to }: Window, bytes: Uint8Array, partial: PartialSlots): number {
   // A coverage counts the first minute in full. That error is negligible in a half hour, but not in a row of one minute.
-  return to - from > minuteMs ? from + ((to - from) * units) / wholeSpan : Number.POSITIVE_INFINITY;
+  if (to - from <= minuteMs) return Number.POSITIVE_INFINITY;
+  let units = Number.POSITIVE_INFINITY;
+  for (let slot = 0; slot < slotsPerFile && units > 0; slot++)
+    if (maximumCodeAt(bytes, slot) !== missingCode) units = Math.min(units, partial.get(slot)?.[0]?.[0] ?? 0);
+  return from + ((to - from) * units) / wholeSpan;
 }
