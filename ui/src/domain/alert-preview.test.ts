@@ -58,6 +58,8 @@ it('the preview leaves out a rate that lacks the events around a restart', async
   } as SeriesResponse;
   const { lines } = await askSingleSeries(() => Promise.resolve(answer), 1);
   expect(minutesOf(lines, { direction: 'below', threshold: 1, overMinutes: 1 })).toEqual([[3, 4]]);
+  // A rate that is too low still proves that an upper threshold was crossed.
+  expect(minutesOf(lines, { direction: 'above', threshold: -1, overMinutes: 1 })).toEqual([[0, 4]]);
 });
 
 it('the question of a chart becomes a rule, with the threshold in the unit of the metric', () => {

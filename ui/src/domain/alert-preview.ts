@@ -23,6 +23,8 @@ export interface SingleSeries {
     readonly fromMs: number;
     readonly stepMs: number;
     readonly values: SeriesLine['values'];
+    /** True for each step whose rate lacks events. Such a rate would cross a lower threshold that no rule crosses. */
+    readonly isTooLow?: readonly boolean[];
   }[];
   /** The number of selected series that `lines` lacks. */
   readonly omitted: number;
@@ -66,7 +68,8 @@ export async function askSingleSeries(ask: Ask, expectedSeries: number): Promise
       .map((line) => ({
         fromMs: Date.parse(answer.from),
         stepMs: 1_000 * answer.stepSeconds,
-        values: measuredValuesOf(line, answer),
+        values: line.values,
+        ...(answer.metric.unit.endsWith('/s') && { isTooLow: unmeasuredStepsOf(line, answer) }),
       })),
   );
   const [first = [], ...others] = byLabels.flatMap((answer) => answer.lines.map(({ name }) => decodeLineLabels(name)));
@@ -78,15 +81,16 @@ export async function askSingleSeries(ask: Ask, expectedSeries: number): Promise
   };
 }
 
-/** A rate lacks events in a step that is marked as not measured, so it would cross a lower threshold that no rule crosses. */
-function measuredValuesOf({ name, node, values }: SeriesLine, answer: SeriesResponse): SeriesLine['values'] {
-  const { metric, incomplete, from, stepSeconds } = answer;
+function unmeasuredStepsOf(
+  { name, node, values }: SeriesLine,
+  { incomplete, from, stepSeconds }: SeriesResponse,
+): boolean[] {
   const gaps = incomplete.filter(
     (span) => span.reason === 'not-measured' && (node === undefined || span.name === name),
   );
-  const isMarked = (step: number): boolean =>
-    gaps.some((span) => includesTime(span, Date.parse(from) + 1_000 * stepSeconds * step));
-  return metric.unit.endsWith('/s') ? values.map((value, step) => (isMarked(step) ? null : value)) : values;
+  return values.map((_, step) =>
+    gaps.some((span) => includesTime(span, Date.parse(from) + 1_000 * stepSeconds * step)),
+  );
 }
 
 /** Returns true if the rule may have fired at times that the preview cannot see. */
@@ -99,7 +103,8 @@ export function firingSpans(
   lines: SingleSeries['lines'],
   { direction, threshold, overMinutes }: Omit<AlertChoice, 'isCritical'>,
 ): Period[] {
-  const firing = lines.flatMap(({ fromMs, stepMs, values }) => {
+  const firing = lines.flatMap(({ fromMs, stepMs, values: all, isTooLow = [] }) => {
+    const values = direction === 'below' ? all.map((value, step) => (isTooLow[step] === true ? null : value)) : all;
     const length = Math.max(1, Math.round((60_000 * overMinutes) / stepMs));
     return values.flatMap((_, step): Period[] => {
       const known = values.slice(Math.max(0, step + 1 - length), step + 1).filter((value) => value !== null);
