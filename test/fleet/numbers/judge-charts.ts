@@ -2,7 +2,7 @@
 import { groupBy, type HistoryResponse, type SeriesLine, type SeriesResponse } from '@starling/contract';
 import type { Shown, Transcript } from './play.js';
 import { gossipIdOf } from './questions.js';
-import { type MetricName, metrics, type Period, type Story, type TrueSeries } from './story.js';
+import { type MetricName, metrics, type Outage, type Period, type Story, type TrueSeries } from './story.js';
 import {
   blindPeriods,
   type Bounds,
@@ -21,8 +21,11 @@ type Chart = Transcript['charts'][number];
 /** A chart has four digits. A rate may be off by 5 %. */
 const tolerances = { gauge: 0.005, counter: 0.05 } as const;
 
-/** The totals of a story are whole events, so the true peak between two reads, at least 2 s apart, may have one event more. */
+/** The totals of a story are whole events, so the true peak between two reads, about 2 s or more apart, may have one event more. */
 const eventRate = 1 / 2;
+
+/** The first row of a store ends with the first minute after 45 s. A row says for how long the node measured, but not when. */
+const firstRowSeconds = 45 + 60;
 
 function describe({ machine, query }: Shown<unknown>): string {
   return `${machine} ${decodeURIComponent(new URLSearchParams(query).toString())}`;
@@ -141,7 +144,8 @@ function isNamedAsMissing({ chart, series }: StepContext): boolean {
 }
 
 /** A step that lacks much of a series must say so, and a mark must not stand in for numbers that were measured. */
-function findWrongMark({ story, chart, series, period, isMarked }: StepContext, values: number[]): string | null {
+function findWrongMark(context: StepContext, values: number[]): string | null {
+  const { story, chart, series, period, isMarked } = context;
   const near = widen(period, storeSlack);
   if (isMarked) {
     const isBlind = (one: TrueSeries): boolean =>
@@ -154,14 +158,24 @@ function findWrongMark({ story, chart, series, period, isMarked }: StepContext, 
   }
   const lengthOf = (...periods: Period[]): number =>
     Math.min(...periods.map(({ to }) => to)) - Math.max(...periods.map(({ from }) => from));
-  const isLacking = story.outages.some((outage) =>
-    series.some(
-      ({ machine, pieces }) =>
-        machine === outage.machine &&
-        pieces.some((piece) => lengthOf(piece, outage, period) > Math.max(65, 0.05 * chart.answer.stepSeconds)),
-    ),
-  );
+  const isLacking = story.outages
+    .filter((outage) => needsMark(context, outage))
+    .some((outage) =>
+      series.some(
+        ({ machine, pieces }) =>
+          machine === outage.machine &&
+          pieces.some((piece) => lengthOf(piece, outage, period) > Math.max(65, 0.05 * chart.answer.stepSeconds)),
+      ),
+    );
   return isLacking && values.length > 0 ? 'the step lacks the time of an outage, and has no mark' : null;
+}
+
+/** A chart marks the gaps in the life of a node, but no gap that begins in the node's first row, nor the time after its farewell. */
+function needsMark({ story, chart }: StepContext, outage: Outage): boolean {
+  const { machine, kind, from, to } = outage;
+  const joinedAt = story.outages.find((one) => one.machine === machine && one.kind === 'not-joined')?.to ?? 0;
+  const isNamed = chart.answer.machines.unanswered.some(({ name }) => name === machine);
+  return from - joinedAt > firstRowSeconds && !(kind === 'stop' && to === Infinity && isNamed);
 }
 
 function judgeCsv({ answer, csv }: Chart): string[] {

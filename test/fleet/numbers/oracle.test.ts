@@ -7,6 +7,8 @@ import { storyOf } from './story.js';
 
 /** In this story, nodes stop and crash, a counter's file is deleted, and a replica follows another after a pause. */
 const story = storyOf(21);
+/** Each of these stories has shown a fault that needs several parts of a node together. */
+const mendedSeeds = [44, 54, 89, 114, 121, 133, 170, 191, 204, 315];
 let transcript: Transcript;
 
 beforeAll(async () => {
@@ -17,9 +19,12 @@ it('every door tells a story with outages, or marks what it lacks', () => {
   expect(judge(story, transcript)).toEqual([]);
 });
 
-it.each(isThorough ? Array.from({ length: 20 }, (_, i) => i + 1) : [44])('every door tells story %i', async (seed) => {
-  expect(judge(storyOf(seed), await play(storyOf(seed)))).toEqual([]);
-});
+it.each(isThorough ? [...Array.from({ length: 20 }, (_, i) => i + 1), ...mendedSeeds] : [44])(
+  'every door tells story %i',
+  async (seed) => {
+    expect(judge(storyOf(seed), await play(storyOf(seed)))).toEqual([]);
+  },
+);
 
 it('the judge finds a fault in each chart, page and rule if the true values are a hundred times larger', () => {
   const series = story.series.map((one) => ({

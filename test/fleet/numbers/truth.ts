@@ -22,8 +22,11 @@ export interface Slack {
   readonly early: number;
 }
 
-/** A scrape of a replica, the payout of its increase and a measurement take 15 s each in idle mode. */
-export const storeSlack: Slack = { late: 45, early: 20 };
+/**
+ * A scrape of a replica, the payout of its increase and a measurement take 15 s each in idle mode. An early sample postpones
+ * the next read, so two reads can be two intervals of 16.5 s apart.
+ */
+export const storeSlack: Slack = { late: 45, early: 33 };
 /** A crash loses what the node has not saved. */
 const unsavedSeconds = 75;
 const tickSeconds = 5;
@@ -36,11 +39,17 @@ export function widen({ from, to }: Period, { late, early }: Slack): Period {
   return { from: from - late, to: to + early };
 }
 
+function unsavedSecondsOf({ kind }: Outage): number {
+  return kind === 'crash' || kind === 'power-cut' ? unsavedSeconds : 0;
+}
+
 /** Returns the periods of which a machine's node has no values, including the time before the story. */
 export function blindPeriods({ outages }: Story, machine: string): Period[] {
-  const lossOf = ({ kind }: Outage): number => (kind === 'crash' || kind === 'power-cut' ? unsavedSeconds : 0);
   const own = outages.filter((outage) => outage.machine === machine);
-  return [{ from: -Infinity, to: 0 }, ...own.map((outage) => ({ from: outage.from - lossOf(outage), to: outage.to }))];
+  return [
+    { from: -Infinity, to: 0 },
+    ...own.map((outage) => ({ from: outage.from - unsavedSecondsOf(outage), to: outage.to })),
+  ];
 }
 
 /** Returns the range of a series' values in a period, or null if the series did not exist then. */
