@@ -122,7 +122,8 @@ export class FailureDetector {
       return;
     }
     // Do not mark a new origin as failed yet: its farewell or a newer record may still arrive.
-    const deadlinesMs = [origin.deadlineMs, nowMs + limits.minSuspectPeriods * protocolPeriodMs];
+    const earliestMs = nowMs + limits.minSuspectPeriods * protocolPeriodMs;
+    const deadlinesMs = [origin.deadlineMs, earliestMs];
     // A restored origin may be starting too, as after a power cut (PROTOCOL 8.14).
     if (isRestored)
       deadlinesMs.push(
@@ -130,7 +131,8 @@ export class FailureDetector {
         Math.min(createdAtMs + aliveForMs(bundle, protocolPeriodMs), nowMs + limits.retentionMs),
       );
     origin.deadlineMs = Math.max(...deadlinesMs.filter(Number.isFinite));
-    if (!isRestored) this.#unheard.add(origin);
+    // A call would end the grace of a restored origin whenever a peer has a newer bundle from before the power cut.
+    if (!isRestored && origin.deadlineMs === earliestMs) this.#unheard.add(origin);
   }
 
   /** Returns true if the origin must answer a request for samples. Otherwise its bundles decide (PROTOCOL 8.22). */
