@@ -56,7 +56,7 @@ it('a restart of the measured node is one reset to zero, and its death ends the 
 
 it.each([
   ['has restarted', (fleet: Fleet) => fleet.machine('host-2').node.kill()],
-  ['has stood still', (fleet: Fleet) => fleet.machine('host-2').node.pause('90s')],
+  ['was paused', (fleet: Fleet) => fleet.machine('host-2').node.pause('90s')],
   ['was cut off', (fleet: Fleet) => fleet.after('100s', fleet.network.isolate(['host-2']))],
 ])('a node that %s omits a counter until it can serve the same value as the others', async (_, disturb) => {
   const fleet = await Fleet.start({ machines: hosts(3), warmUp: '3m' });

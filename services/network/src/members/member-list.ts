@@ -1,4 +1,4 @@
-/** The one list of members, for nodes and programs: who is known, in which state, and with which current records. */
+/** The membership list that nodes and programs share. It has each known member's state and current records. */
 import {
   decodeDescriptor,
   type Descriptor,

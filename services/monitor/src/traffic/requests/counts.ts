@@ -100,7 +100,7 @@ export function noCounts(): Counts {
   };
 }
 
-/** A visitor who has stopped waiting has had no answer, so the request has failed too. */
+/** A request that the client aborted got no response, so it counts as failed. */
 export function badAnswersOf({ failed, left }: Pick<Counts, 'failed' | 'left'>): number {
   return failed + left;
 }

@@ -66,7 +66,7 @@ export class DelayedCounters {
     delayCounters(values, lists.slowMetrics, this.#stepAt(this.#slow, samples, nowMs));
   }
 
-  /** Notices a restart, a missing sample, and a sample that this node has dated late because its process stood still. */
+  /** Breaks both chains after a restart, a missing sample, or a wrong arrival time caused by a stall of this node. */
   #checkContinuity({ incarnation, timeMs, lifetimeMs }: SampleBundle, atMs: number): void {
     const isMisdated = Math.abs(atMs - timeMs - this.#clockOffsetMs) > arrivalMarginMs;
     if (incarnation !== this.#incarnation || atMs > this.#overdueAtMs || isMisdated) {
