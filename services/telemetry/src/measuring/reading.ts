@@ -3,8 +3,6 @@ import type { Reading } from '../feature/feature.js';
 import type { MetricDefinition } from '@starling/gossip';
 import type { PrometheusSeries } from './prometheus-text.js';
 
-export { reservedName } from '@starling/gossip';
-
 /**
  * A reading before it is known whether this machine has the metric. `value` is null if there is none yet, and undefined
  * if it cannot be read.

@@ -4,18 +4,17 @@ import { join } from 'node:path';
 import type { Machine } from '../machine/machine.js';
 import { setImmediate } from 'node:timers/promises';
 import { jobMetrics, openRunMetric } from './job-runs.js';
-import { chooseExponent, fitsSample, type MetricDefinition, metricId, unitOfName } from '@starling/gossip';
+import {
+  chooseExponent,
+  fitsSample,
+  type MetricDefinition,
+  metricId,
+  unitOfName,
+  reservedName,
+} from '@starling/gossip';
 import { NewCounters } from './new-counters.js';
 import type { PrometheusSeries } from './prometheus-text.js';
-import {
-  gauge,
-  type Measurement,
-  type Obstacle,
-  type OriginalSeries,
-  type Rank,
-  reservedName,
-  rounding,
-} from './reading.js';
+import { gauge, type Measurement, type Obstacle, type OriginalSeries, type Rank, rounding } from './reading.js';
 import { ScrapeSelection } from './scrape-selection.js';
 import { sourceId } from './source-states.js';
 import { type Outcome, Poller, type SourceReport, type TimeLimits } from './source.js';

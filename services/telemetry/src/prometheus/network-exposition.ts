@@ -9,8 +9,8 @@ import {
   printable,
   raisesAlert,
 } from '@starling/contract';
-import { isProgram } from '@starling/gossip';
-import { type OriginalSeries, reservedName } from '../measuring/reading.js';
+import { isProgram, reservedName } from '@starling/gossip';
+import type { OriginalSeries } from '../measuring/reading.js';
 import {
   familyName,
   formatLabels,

@@ -2,8 +2,7 @@
  * Translates names, units and attributes to the conventions of Prometheus, as the specification of OpenTelemetry
  * defines it.
  */
-import type { MetricDefinition } from '@starling/gossip';
-import { reservedName } from '../measuring/reading.js';
+import { type MetricDefinition, reservedName } from '@starling/gossip';
 
 export type MetricIdentity = Omit<MetricDefinition, 'exponent'>;
 

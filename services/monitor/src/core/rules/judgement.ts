@@ -1,11 +1,10 @@
 /** Evaluates one threshold rule for one metric series, and decides whether the rule fires. */
 import { formatMetric, formatSpan, formatTimestamp, unixSecondsOf } from '@starling/contract';
-import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
+import { metricId, type MetricDefinition, type Now, reservedName } from '@starling/gossip';
 import { ClockSteps } from '@starling/telemetry/machine/clock-steps';
 import { kindOf } from '../findings/finding-kinds.js';
 import type { Reading } from '@starling/telemetry/feature/feature';
 import { Total } from '@starling/telemetry/measuring/increase';
-import { reservedName } from '@starling/telemetry/measuring/reading';
 import { Latch } from './latch.js';
 import type { Condition, NamedFacts } from '@starling/telemetry/records/conditions';
 import { withoutReplicaNumber } from './replica-readings.js';

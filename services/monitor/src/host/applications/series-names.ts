@@ -1,9 +1,8 @@
 /** Gives the series of an application the names and labels under which every member can read them. */
-import { metricError, metricId, type MetricDefinition } from '@starling/gossip';
+import { metricError, metricId, type MetricDefinition, reservedName } from '@starling/gossip';
 import { type MaskedLabels, withTag, writtenLabels } from '../../core/rules/masked-labels.js';
 import { quoteLabel, withoutAddresses } from '../../platform/foreign-text.js';
 import type { PrometheusSeries } from '@starling/telemetry/measuring/prometheus-text';
-import { reservedName } from '@starling/telemetry/measuring/reading';
 import { defineMetric } from '@starling/telemetry/measuring/user-metrics';
 
 /** The store of series has this much room for a name with its labels. */
