@@ -38,7 +38,7 @@ const coreLayers = [
   ['state/**/*.ts'],
   ['admission/**/*.ts', 'membership/**/*.ts', 'dissemination/**/*.ts'],
   ['questions/**/*.ts'],
-  ['engine.ts', 'index.ts'],
+  ['engine.ts', 'parts.ts', 'messages.ts', 'due-timers.ts', 'index.ts'],
 ].map((files, i, layers) => ({
   files,
   above: layers.slice(i + 1).flatMap((layer) => layer.map((pattern) => pattern.replace(/(\/\*\*\/\*)?\.ts$/, ''))),

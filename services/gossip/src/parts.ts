@@ -1,0 +1,212 @@
+/** The parts of the engine, and how each of them reacts to what happens in another. */
+import { Admission } from './admission/admission.js';
+import { CredentialRegistry } from './admission/credential-registry.js';
+import type { EngineConfig } from './config.js';
+import { AntiEntropy } from './dissemination/anti-entropy.js';
+import { BroadcastTree } from './dissemination/broadcast-tree.js';
+import { HeldBundles } from './dissemination/held-bundles.js';
+import { IdleMode } from './dissemination/idle-mode.js';
+import { dropSupersededLiveSample, LiveSamples } from './dissemination/live-samples.js';
+import { Outbox } from './dissemination/outbox.js';
+import { Publisher } from './dissemination/publisher.js';
+import { WatchedNodes } from './dissemination/watched-nodes.js';
+import { kinds } from './format/bundle.js';
+import type { NodeId } from './format/bytes.js';
+import { decodeMessage } from './format/codec.js';
+import type { RevokedIds } from './input.js';
+import { ConnectionManager, peerCloseCodes } from './membership/connection-manager.js';
+import { Dismissals } from './membership/dismissals.js';
+import { FailureDetector } from './membership/failure-detector.js';
+import { LostPeers } from './membership/lost-peers.js';
+import { Overlay } from './membership/overlay.js';
+import { storeViewDigest, ViewComparison } from './membership/view-digest.js';
+import { dispatchMessage } from './messages.js';
+import { Questions } from './questions/questions.js';
+import { Context } from './state/context.js';
+import type { Origin } from './state/origin.js';
+import type { PeerConnection } from './state/peers.js';
+
+export class Parts {
+  readonly context: Context;
+  readonly outbox: Outbox;
+  readonly credentials: CredentialRegistry;
+  readonly admission: Admission;
+  readonly connections: ConnectionManager;
+  readonly detector: FailureDetector;
+  readonly dismissals: Dismissals;
+  readonly lostPeers: LostPeers;
+  readonly overlay: Overlay;
+  readonly tree: BroadcastTree;
+  readonly antiEntropy: AntiEntropy;
+  readonly heldBundles: HeldBundles;
+  readonly publisher: Publisher;
+  readonly watchedNodes: WatchedNodes;
+  readonly liveSamples: LiveSamples;
+  readonly idleMode: IdleMode;
+  readonly viewComparison: ViewComparison;
+  readonly questions: Questions;
+
+  constructor(config: EngineConfig) {
+    this.context = new Context(config);
+    this.outbox = new Outbox(this.context);
+    this.liveSamples = new LiveSamples(this.context, this.outbox);
+    this.idleMode = new IdleMode(this.context, this.liveSamples);
+    this.viewComparison = new ViewComparison(this.context);
+    this.questions = new Questions(this.context, this.outbox, (via, why) => this.connections.refuse(via, why));
+    this.tree = new BroadcastTree(this.context, this.outbox);
+    this.antiEntropy = new AntiEntropy(this.context, this.outbox);
+    this.heldBundles = new HeldBundles(this.context);
+    this.credentials = new CredentialRegistry(this.context, {
+      onUntrusted: (origin) => this.#stopHearing(origin),
+      onReplaced: (origin) => this.detector.onCredentialReplaced(origin),
+    });
+    this.admission = new Admission(this.context, this.credentials, {
+      onMerged: (origin, stored, arrival, previousState, isHistorical) => {
+        dropSupersededLiveSample(origin, stored);
+        if (stored.bundle.sequence === origin.sequence && origin.liveSample === null)
+          storeViewDigest(origin, stored.bundle);
+        const isPushed = arrival.path === 'eager' || arrival.path === 'own';
+        if (stored.currentKinds.includes(kinds.descriptor)) this.context.zone.onDescriptor(origin);
+        this.detector.reportHeartbeat(origin, stored, previousState, {
+          isHistorical,
+          isPushed,
+          isRestored: arrival.path === 'restored',
+        });
+        this.tree.broadcast(origin, stored, arrival, previousState);
+        if (origin.isTrusted) this.dismissals.onMerged(stored.bundle);
+        this.lostPeers.onMerged(origin, stored);
+        this.watchedNodes.onMerged(origin, stored);
+        this.idleMode.onMerged(stored, previousState);
+        if (previousState === null) for (const held of this.heldBundles.take(origin.id)) this.admission.receive(held);
+      },
+      onDuplicate: (via, { path, hops }, origin) => path === 'eager' && this.tree.onDuplicate(via, origin, hops),
+      onCredentialMissing: (via, prefix) => this.tree.requestCredential(via, prefix),
+      onViolation: (via, reason) => this.connections.refuse(via, `rejected record: ${reason}`),
+      onOwnRecordsDropped: (droppedKinds) => this.publisher.onRecordsDropped(droppedKinds),
+      onOwnConflict: (incarnation, sequence) => {
+        this.publisher.onIdentityConflict(incarnation, sequence);
+        // A new incarnation is a new start for the other nodes, which must not wait for the next sample of an idle node.
+        this.idleMode.onJoining();
+      },
+    });
+    this.connections = new ConnectionManager(this.context, this.outbox, {
+      onHello: (...hello) => this.overlay.addresses.recordHello(...hello),
+      onPeerUp: (peer) => this.#onPeerUp(peer),
+      onPeerDown: (...down) => this.#onPeerDown(...down),
+      reportLeafReuse: (facts) => this.credentials.reportReuse(facts),
+      onDisconnected: (facts) => this.credentials.onDisconnected(facts),
+      onDialledSelf: (address) => this.overlay.addresses.markOwn(address),
+    });
+    this.overlay = new Overlay(this.context, this.outbox, this.connections);
+    this.detector = new FailureDetector(this.context, {
+      onSuspected: (origins) => this.#onSuspected(origins),
+      onUnheard: () => this.watchedNodes.askForSamples(),
+      onArchived: (origin) => this.#archive(origin),
+      onExpired: (origin) => this.#forget(origin),
+      isDismissed: (origin) => this.dismissals.covers(origin),
+    });
+    this.dismissals = new Dismissals(this.context.origins, (origin) => this.#forget(origin));
+    this.lostPeers = new LostPeers(this.context, {
+      publish: (payload) => this.publisher.publishNow(kinds.lostPeers, payload),
+      onReported: (lost, reporter) => this.detector.onReportedLost(lost, reporter),
+      onLoss: (atMs) => void this.detector.callRoll(atMs),
+      onAnswerExpected: () => this.publisher.planAnswer(),
+      // The request reaches the others if this node reconnects before they have noticed anything.
+      onCutOff: () => {
+        if (this.detector.callRoll(this.context.nowMs)) this.watchedNodes.askForSamples();
+      },
+    });
+    this.watchedNodes = new WatchedNodes(this.context, {
+      publish: (payload) => this.publisher.publishNow(kinds.watched, payload),
+      onWatched: () => this.publisher.requestSample(),
+      onLease: (reader, untilMs) => this.liveSamples.setLease(reader, untilMs),
+      onAsked: () => this.publisher.planAnswer(),
+    });
+    this.publisher = new Publisher(this.context, this.outbox, this.watchedNodes, {
+      onPublished: (bytes) => this.admission.receive({ bytes, via: null, hops: 0, ageMs: 0, path: 'own' }),
+      onLiveSample: (bytes) => this.liveSamples.publish(bytes),
+      onConditionsChanged: () => {
+        this.watchedNodes.watch(config.self);
+        this.idleMode.attend();
+      },
+    });
+  }
+
+  /** PROTOCOL 5.14. */
+  applyRevocations(ids: RevokedIds): void {
+    const { revoked, peers, origins } = this.context;
+    revoked.replace(ids);
+    for (const peer of [...peers.all()])
+      if (peer.id !== null && revoked.has(peer.id, peer.credentialFacts))
+        this.connections.close(peer, peerCloseCodes.refused, 'revoked');
+    for (const origin of origins.all().filter(({ id, credential }) => revoked.has(id, credential.facts)))
+      this.#forget(origin);
+    this.dismissals.withdraw((author) => this.isRevoked(author));
+  }
+
+  isRevoked(node: NodeId): boolean {
+    const { revoked, origins } = this.context;
+    return revoked.has(node, (origins.get(node) ?? origins.tombstone(node))?.credential.facts ?? null);
+  }
+
+  #onSuspected(origins: readonly Origin[]): void {
+    this.idleMode.onEvent();
+    this.tree.findParents(origins);
+    // A called member may have answered before this node called it, and would not publish again in time (PROTOCOL 8.16).
+    if (origins.some((origin) => origin.awaitsRollCallAnswer && !this.detector.isReportedLost(origin)))
+      this.watchedNodes.planRequest();
+  }
+
+  #onPeerUp(peer: PeerConnection): void {
+    this.overlay.onPeerUp(peer);
+    this.tree.onPeerUp(peer);
+    this.antiEntropy.onPeerUp(peer);
+    if (this.context.peers.connected().length === 1) this.#onFirstPeer();
+    this.idleMode.onEvent();
+    for (const bytes of peer.earlyMessages.splice(0)) {
+      const message = decodeMessage(bytes);
+      if (message !== null && peer.phase === 'connected') dispatchMessage(this, peer, message);
+    }
+  }
+
+  #onFirstPeer(): void {
+    this.detector.onFirstPeer();
+    this.idleMode.onJoining();
+    // Members that were restored from disk, or suspected while this node was alone, count as alive after their next bundle.
+    // A node that knows no member does not ask, because the answers of all nodes would go to all nodes at each join.
+    const { config, origins } = this.context;
+    if (config.isIdleEnabled === true && origins.all().some(({ isSelf }) => !isSelf)) this.watchedNodes.askForSamples();
+  }
+
+  #onPeerDown(peer: PeerConnection, isLost: boolean): void {
+    if (this.context.peers.connected().length === 0) this.idleMode.onJoining();
+    this.idleMode.onEvent();
+    this.tree.onPeerDown(peer);
+    this.overlay.onPeerDown(peer, isLost);
+    if (isLost && peer.id !== null) this.lostPeers.onLost(peer.id);
+  }
+
+  /** The origin stays expected, and fails unless it shows a trusted credential (PROTOCOL 5.9). */
+  #stopHearing(origin: Origin): void {
+    this.#archive(origin);
+    this.detector.onCredentialReplaced(origin);
+    this.dismissals.withdraw((author) => author === origin.id);
+  }
+
+  /** Ends what the protocol does because of the failure, and keeps the records (PROTOCOL 8.9). */
+  #archive(origin: Origin): void {
+    this.credentials.releaseLeaf(origin);
+    this.tree.forget(origin);
+    origin.isArchived = true;
+  }
+
+  #forget(origin: Origin): void {
+    this.#archive(origin);
+    this.detector.forget(origin);
+    this.context.origins.forget(origin);
+    this.context.zone.forget(origin);
+    this.overlay.addresses.remembered.removeNode(origin.id);
+    const isRevoked = this.context.revoked.has(origin.id, origin.credential.facts);
+    this.context.emit({ type: 'member-forgotten', origin: origin.id, ...(isRevoked && { isRevoked }) });
+  }
+}
