@@ -25,8 +25,10 @@ export function historyCycle(metrics, nodeCount) {
     const recap = { endMs: startMs + step * stepMs, lag: step % ratio, series };
     publisher.update({ step, recap, essential: new Set(mainMetrics), nodeCount });
   }
-  const cycle = published.slice(recapsAt[1]);
-  const records = cycle.map((record) => ({ ...record, atMs: record.value.endMs - cycle[0].value.endMs }));
+  const cycle = published.slice(recapsAt[1], recapsAt[2] + 1);
+  // The detail of a recap has no time of its own.
+  const timeOf = ({ value }) => value.endMs ?? value.recapEndMs;
+  const records = cycle.map((record) => ({ ...record, atMs: timeOf(record) - timeOf(cycle[0]) }));
   return { periodMs: records.pop().atMs, records };
 }
 
