@@ -13,10 +13,20 @@ import type { Result } from '@starling/gossip/format';
 import { suggestName } from '@starling/runtime';
 import { getNodeValue } from 'jsonc-parser';
 import { findingKinds } from '../findings/finding-kinds.js';
-import { parseJsonTree } from '../rules/rules-file.js';
 import { type DocumentNode, fieldsOf, parseDocument } from './document.js';
 import { describeLostItems } from './lost-items.js';
 import { type Policy, readPolicy } from './policy.js';
+import {
+  appendProperty,
+  endOf,
+  endOfLine,
+  formatterOf,
+  indentAt,
+  isInBraces,
+  lineEndOf,
+  removeProperty,
+  splice,
+} from './text-edits.js';
 
 export type CheckFields = Readonly<Record<string, string>> & { readonly url: string };
 
@@ -136,23 +146,11 @@ async function removeItem(policy: Policy, removed: Item): Promise<Result<Policy>
   const { noun, name } = removed;
   const { text } = policy;
   const { section } = await parseSection(text, removed);
-  const [key, value] = section?.children?.find(({ children }) => children?.[0]?.value === name)?.children ?? [];
-  if (key === undefined || value === undefined) {
+  const edited = section === undefined ? text : removeProperty(text, section, name);
+  if (edited === text) {
     const names = itemsIn(policy, removed).map((known) => known.name);
     return { ok: false, reason: `the policy has no ${noun} ${name}${suggestName(name, names)}` };
   }
-  const valueEnd = endOf(text, value);
-  const followingComma = /^\s*,[ \t]*/.exec(text.slice(valueEnd))?.[0] ?? '';
-  const end = valueEnd + followingComma.length;
-  const lineStart = text.lastIndexOf('\n', key.offset) + 1;
-  const hasOwnLines = text.slice(lineStart, key.offset).trim() === '' && isRestOfLineComment(text, end);
-  const start = hasOwnLines ? lineStart : key.offset;
-  let edited = splice(text, start, hasOwnLines ? endOfLine(text, end) + lineEndOf(text).length : end, '');
-  // Strict JSON allows no comma after the last property.
-  const previous = section?.children?.filter(({ children }) => (children?.[0]?.offset ?? 0) < key.offset).at(-1);
-  const previousEnd = previous === undefined ? 0 : endOf(text, previous);
-  if (followingComma === '' && previous !== undefined && edited[previousEnd] === ',')
-    edited = splice(edited, previousEnd, previousEnd + 1, '');
   return readEdited(policy, removed, edited);
 }
 
@@ -182,63 +180,4 @@ async function readEdited(before: Policy, item: Item, text: string): Promise<Res
   if (isExact) return after;
   const cause = (after.ok ? after.value.errors[0] : after.reason) ?? `the ${noun} is part of a YAML anchor`;
   return { ok: false, reason: `the edit would break the policy (${cause}). Edit the file by hand` };
-}
-
-function appendProperty(text: string, object: DocumentNode, property: string): string {
-  const last = object.children?.at(-1);
-  if (last === undefined) return splice(text, object.offset + 1, object.offset + 1, ` ${property} `);
-  const end = endOf(text, last);
-  const hasBraces = isInBraces(text, object);
-  if (hasBraces && !isRestOfLineComment(text, end)) return splice(text, end, end, `, ${property}`);
-  const lineEnd = endOfLine(text, end);
-  const indent = indentAt(text, last.children?.[0]?.offset ?? 0);
-  const extended = splice(text, lineEnd, lineEnd, `${lineEndOf(text)}${indent}${property}`);
-  return hasBraces && !/^\s*,/.test(text.slice(end)) ? splice(extended, end, end, ',') : extended;
-}
-
-function formatterOf(text: string, root: DocumentNode): (name: string, value: unknown) => Promise<string> {
-  return isInBraces(text, root) && parseJsonTree(text).ok ? formatJsonProperty : formatYamlProperty;
-}
-
-async function formatJsonProperty(name: string, value: unknown): Promise<string> {
-  return `${JSON.stringify(name)}: ${JSON.stringify(value, null, 1).replaceAll(/\n */g, ' ')}`;
-}
-
-async function formatYamlProperty(name: string, value: unknown): Promise<string> {
-  const { stringify } = await import('yaml');
-  const options = { collectionStyle: 'flow', lineWidth: 0, doubleQuotedMinMultiLineLength: Infinity } as const;
-  return stringify({ [name]: value }, options)
-    .trim()
-    .slice('{ '.length, -' }'.length);
-}
-
-function isInBraces(text: string, { offset }: DocumentNode): boolean {
-  return text[offset] === '{' || text[offset] === '[';
-}
-
-/** Returns the offset after the node's last character. The length of a YAML block includes the comments that follow it. */
-function endOf(text: string, node: DocumentNode): number {
-  const last = node.children?.at(-1);
-  if (last !== undefined && (node.type === 'property' || !isInBraces(text, node))) return endOf(text, last);
-  return text.slice(0, node.offset + node.length).trimEnd().length;
-}
-
-function endOfLine(text: string, offset: number): number {
-  return offset + text.slice(offset).search(/\r?\n|$/);
-}
-
-function isRestOfLineComment(text: string, offset: number): boolean {
-  return /^\s*,?\s*(?:#|\/\/|$)/.test(text.slice(offset, endOfLine(text, offset)));
-}
-
-function indentAt(text: string, offset: number): string {
-  return /^[ \t\u00a0]*/.exec(text.slice(text.lastIndexOf('\n', offset) + 1))?.[0] ?? '';
-}
-
-function lineEndOf(text: string): string {
-  return text.includes('\r\n') ? '\r\n' : '\n';
-}
-
-function splice(text: string, start: number, end: number, replacement: string): string {
-  return text.slice(0, start) + replacement + text.slice(end);
 }
