@@ -82,10 +82,7 @@ export class Notifier {
   #routing: Routing | null = null;
   #published: SenderState | null = null;
   readonly #changes = new StateChanges();
-  readonly #lastTests = new Map<
-    Finding['severity'],
-    { readonly atMs: number; readonly results: Promise<TestResult[]> }
-  >();
+  readonly #lastTestsAtMs = new Map<Finding['severity'], number>();
 
   constructor(options: NotifierOptions) {
     const { self, sinks, stored, network } = options;
@@ -200,15 +197,18 @@ export class Notifier {
   }
 
   /**
-   * Sends a test message to every destination, bypassing the queues. A call within ten seconds returns the previous
-   * results.
+   * Sends a test message to every destination, bypassing the queues. A call within ten seconds sends nothing.
    */
   test(severity: Finding['severity'] = 'warning'): Promise<TestResult[]> {
     const atMs = this.#nowMs;
-    const last = this.#lastTests.get(severity);
-    if (last !== undefined && atMs - last.atMs < testIntervalMs) return last.results;
+    const waitMs = (this.#lastTestsAtMs.get(severity) ?? Number.NEGATIVE_INFINITY) + testIntervalMs - atMs;
+    if (waitMs > 0) {
+      const error = `nothing was sent, because a test has just been made. Try again in ${Math.ceil(waitMs / 1_000)} s`;
+      return Promise.resolve(this.#outlets.all.map(({ sink }) => ({ name: sink.name, error })));
+    }
+    this.#lastTestsAtMs.set(severity, atMs);
     const message = testMessage(this.#options.self, severity);
-    const results = Promise.all(
+    return Promise.all(
       this.#outlets.all.map(async (outlet) => {
         const error = await this.#attempt(outlet, message);
         if (error === null) outlet.queue.onTested();
@@ -216,8 +216,6 @@ export class Notifier {
         return { name: outlet.sink.name, error: error?.message ?? null };
       }),
     );
-    this.#lastTests.set(severity, { atMs, results });
-    return results;
   }
 
   get #receiverNames(): string[] {
