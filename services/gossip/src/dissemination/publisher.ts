@@ -4,14 +4,7 @@
  * (docs/develop/architecture.md, "The path of a record").
  */
 import type { KindRole } from '../config.js';
-import {
-  appendSignature,
-  type BundleRecord,
-  encodeBundle,
-  isVolatileKind,
-  kinds,
-  signingInputOfUnsignedBundle,
-} from '../format/bundle.js';
+import { type BundleRecord, isVolatileKind, kinds } from '../format/bundle.js';
 import { encodeCapabilities, protocolCapabilities } from '../format/capabilities.js';
 import { type Descriptor, encodeDescriptor, type MetricDefinition } from '../format/descriptor.js';
 import { encodeFarewell } from '../format/farewell.js';
@@ -22,6 +15,7 @@ import { ownCapabilities } from '../state/capabilities.js';
 import type { Context } from '../state/context.js';
 import { totalBytes } from '../state/stored-bundle.js';
 import { AnswerPlanner } from './answer-planner.js';
+import { BundleSigner } from './bundle-signer.js';
 import { type MeasuredValues, SampleChanges } from './notable-change.js';
 import type { Outbox } from './outbox.js';
 import type { WatchedNodes } from './watched-nodes.js';
@@ -68,6 +62,7 @@ export class Publisher {
   readonly #watchedNodes: WatchedNodes;
   readonly #listener: PublisherListener;
   readonly #answers: AnswerPlanner;
+  readonly #signer: BundleSigner;
   #descriptor: Descriptor;
   /** Payloads by kind for the next bundle, in the order in which they became pending. */
   readonly #pending = new Map<number, Uint8Array>();
@@ -78,7 +73,6 @@ export class Publisher {
   #changes: SampleChanges;
   /** Reports that a fragmented origin has yet to repeat. Starting again before the set is empty might never finish. */
   readonly #uncompactedKinds = new Set<number>();
-  readonly #awaitingSignature = new Set<Uint8Array>();
   #descriptorSequence = 0;
   #lastConflictAtMs = Number.NEGATIVE_INFINITY;
   /** Negative infinity after a renewal of the credential. */
@@ -90,8 +84,6 @@ export class Publisher {
   /** The newest ones that were not published. */
   #slowValues: MeasuredValues | undefined;
   #slowMeasuredAtMs = 0;
-  /** When the next sample will be published at the latest; infinite while there are no samples. */
-  #sampleDueAtMs = Number.POSITIVE_INFINITY;
   #phase: 'running' | 'leaving' | 'left' = 'running';
   #retires = false;
   /** Whether the next measurement answers a roll call or a scrape, and must therefore be published. */
@@ -103,6 +95,7 @@ export class Publisher {
     this.#watchedNodes = watchedNodes;
     this.#listener = listener;
     this.#answers = new AnswerPlanner(context);
+    this.#signer = new BundleSigner(context);
     this.#descriptor = context.config.descriptor;
     this.#changes = new SampleChanges(this.#descriptor);
     this.#republishAll();
@@ -224,7 +217,7 @@ export class Publisher {
 
   /** Whether the next measurement would come after the time for which this node has promised a sample. */
   get #isNextTooLate(): boolean {
-    return this.#context.nowMs + maxSampleDelay * this.measurementIntervalMs > this.#sampleDueAtMs;
+    return this.#context.nowMs + maxSampleDelay * this.measurementIntervalMs > this.#signer.sampleDueAtMs;
   }
 
   get isRunning(): boolean {
@@ -239,11 +232,10 @@ export class Publisher {
   }
 
   #publishLiveSample(values: MeasuredValues, viewDigest: Uint8Array): void {
-    if (this.#awaitingSignature.size >= limits.maxUnsigned) return;
+    if (this.#signer.isFull) return;
     const multiples = toMultiples(values, this.#descriptor.metrics);
     const payload = encodeSample({ descriptorSequence: this.#descriptorSequence, viewDigest, multiples });
-    this.#context.sequence += 1;
-    this.#sign([{ kind: kinds.sample, payload }], (bytes) => this.#listener.onLiveSample(bytes));
+    this.#signer.sign([{ kind: kinds.sample, payload }], (bytes) => this.#listener.onLiveSample(bytes));
   }
 
   /** Plans one sample as the answer of an idle node to a roll call (PROTOCOL 8.16). */
@@ -288,11 +280,11 @@ export class Publisher {
       const ageMs = Math.round(nowMs - this.#slowMeasuredAtMs);
       this.#pending.set(kinds.slowSample, encodeSlowSample({ descriptorSequence, multiples, ageMs }));
     }
-    const sampleDueAtMs = this.#sampleDueAtMs;
-    this.#sampleDueAtMs =
+    const { sampleDueAtMs } = this.#signer;
+    this.#signer.sampleDueAtMs =
       nowMs + maxSampleDelay * (this.#answers.wantsRest ? limits.slowedAnswerIntervalMs : intervalMs);
     const sample = encodeSample({ descriptorSequence, viewDigest, multiples: toMultiples(values, metrics) });
-    if (!this.#publish(kinds.sample, sample)) return void (this.#sampleDueAtMs = sampleDueAtMs);
+    if (!this.#publish(kinds.sample, sample)) return void (this.#signer.sampleDueAtMs = sampleDueAtMs);
     this.#sampledAtMs = nowMs;
     this.#turnAtMs = nowMs;
     this.#answers.onSamplePublished();
@@ -399,7 +391,7 @@ export class Publisher {
     this.#context.incarnation = Math.max(incarnation, this.#context.incarnation) + 1;
     this.#context.sequence = 0;
     this.#context.emit({ type: 'persist-incarnation', incarnation: this.#context.incarnation });
-    this.#awaitingSignature.clear();
+    this.#signer.discard();
     // The pending slow sample names a descriptor of the old incarnation.
     this.#pending.delete(kinds.slowSample);
     if (this.#phase !== 'running') return this.#publishFarewell();
@@ -433,41 +425,15 @@ export class Publisher {
 
   /** Publishes a record, and as many pending ones as fit beside it. Returns false when too many bundles await their signature. */
   #publish(kind: number, payload: Uint8Array): boolean {
-    if (this.#awaitingSignature.size >= limits.maxUnsigned) {
+    if (this.#signer.isFull) {
       this.#context.reportLimitReached('maxUnsigned');
       return false;
     }
     this.#uncompactedKinds.delete(kind);
-    this.#context.sequence += 1;
     const records = [{ kind, payload }, ...this.#takePending(payload.length, kind === kinds.sample)];
     records.sort((a, b) => a.kind - b.kind);
-    this.#sign(records, (bytes) => this.#listener.onPublished(bytes));
+    this.#signer.sign(records, (bytes) => this.#listener.onPublished(bytes));
     return true;
-  }
-
-  /** Encodes the records as a bundle with the current sequence, and has the bundle signed. */
-  #sign(records: readonly BundleRecord[], onSigned: (bytes: Uint8Array) => void): void {
-    const { config, now } = this.#context;
-    const unsigned = encodeBundle({
-      clusterTag: config.clusterTag,
-      origin: config.self,
-      incarnation: this.#context.incarnation,
-      sequence: this.#context.sequence,
-      timeMs: Math.max(0, Math.round(now.wallMs)),
-      lifetimeMs: this.#lifetimeMs,
-      records,
-    });
-    this.#awaitingSignature.add(unsigned);
-    this.#context.requests.sign(signingInputOfUnsignedBundle(unsigned), (signature) => {
-      // After an identity conflict, bundles of the old incarnation are dropped.
-      if (this.#awaitingSignature.delete(unsigned)) onSigned(appendSignature(unsigned, signature));
-    });
-  }
-
-  /** Until the next bundle at the latest. */
-  get #lifetimeMs(): number {
-    if (this.#sampleDueAtMs === Number.POSITIVE_INFINITY) return limits.retentionMs;
-    return Math.max(1, Math.round(this.#sampleDueAtMs - this.#context.nowMs));
   }
 
   /**
@@ -488,7 +454,7 @@ export class Publisher {
       records.push({ kind, payload });
       this.#uncompactedKinds.delete(kind);
       this.#pending.delete(kind);
-      if (kind === kinds.descriptor) this.#descriptorSequence = this.#context.sequence;
+      if (kind === kinds.descriptor) this.#descriptorSequence = this.#context.sequence + 1;
     }
     return records;
   }
