@@ -37,7 +37,7 @@ const coreLayers = [
   ['input.ts', 'output.ts', 'config.ts'],
   ['state/**/*.ts'],
   ['admission/**/*.ts', 'membership/**/*.ts', 'dissemination/**/*.ts'],
-  ['questions/**/*.ts'],
+  ['questions/**/*.ts', 'programs/**/*.ts'],
   ['engine.ts', 'parts.ts', 'messages.ts', 'due-timers.ts', 'index.ts'],
 ].map((files, i, layers) => ({
   files,

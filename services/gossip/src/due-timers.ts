@@ -40,6 +40,10 @@ function onTimer(parts: Parts, timer: EngineTimer): void {
       return parts.publisher.answer();
     case 'questions':
       return parts.questions.own.review();
+    case 'turn':
+      return parts.turns.review();
+    case 'events':
+      return parts.eventLog.review();
     case 'farewell':
       return parts.publisher.completeLeave();
   }

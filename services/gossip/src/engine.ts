@@ -8,6 +8,7 @@ import { compareViews, runDueTimers } from './due-timers.js';
 import type { Engine, Wakeup } from './engine-interface.js';
 import { type EngineStatistics, storeStatisticsOf } from './engine-statistics.js';
 import type { NodeId } from './format/bytes.js';
+import { encodeFarewell } from './format/farewell.js';
 import type { Input, Now, RememberedPeer } from './input.js';
 import { onMessage } from './messages.js';
 import type { Output } from './output.js';
@@ -40,7 +41,9 @@ class GossipEngine implements Engine {
     if (wasWithdrawn && !catchUpPhase.isActive) this.#parts.detector.onTreesRejoined();
     this.#parts.outbox.flush();
     this.#parts.questions.queue.flush();
-    this.#parts.publisher.completeLeaveIfSent();
+    this.#parts.programQueue.flush();
+    if (this.#parts.programQueue.isEmpty) this.#parts.publisher.completeLeaveIfSent();
+    this.#parts.context.hasJoined ||= this.knowsAllMembers();
     return this.#parts.context.takeOutputs();
   }
 
@@ -104,6 +107,7 @@ function dispatch(parts: Parts, input: Input): void {
     case 'started':
       parts.idleMode.onJoining();
       parts.detector.start();
+      parts.eventLog.start();
       parts.antiEntropy.start();
       return parts.overlay.start();
     case 'wake-up':
@@ -133,6 +137,12 @@ function dispatch(parts: Parts, input: Input): void {
       return parts.questions.own.submit(input);
     case 'answer-submitted':
       return parts.questions.relay.answer(input.question, input.payload);
+    case 'turn-wanted':
+      return parts.turns.request();
+    case 'values-submitted':
+      return parts.turns.publishValues(input.records);
+    case 'events-submitted':
+      return parts.turns.publishEvents(input.events);
     case 'credential-renewed':
       return parts.publisher.renewCredential(input.credential);
     case 'trust-changed':
@@ -174,7 +184,7 @@ function dispatch(parts: Parts, input: Input): void {
     case 'lagged':
       return parts.context.slowdown.onLagged(parts.context.nowMs, parts.context.presentCount);
     case 'leaving':
-      return parts.publisher.leave(input.retires ?? false);
+      return parts.publisher.leave(encodeFarewell(input.retires ?? false, parts.turns.batchCount));
   }
 }
 

@@ -1,7 +1,9 @@
 /** Everything that the driver can report to the engine (docs/develop/architecture.md, "Principles"). */
+import type { BundleRecord } from './format/bundle.js';
 import type { NodeId } from './format/bytes.js';
 import type { CredentialVerdict } from './format/credential.js';
 import type { Descriptor } from './format/descriptor.js';
+import type { ProgramEvent } from './format/events.js';
 import type { Address } from './format/message.js';
 
 /** Unique for the life of the process. */
@@ -106,6 +108,12 @@ export type Input =
     }
   /** The application answers the event `question-received`. */
   | { readonly type: 'answer-submitted'; readonly question: QuestionId; readonly payload: Uint8Array }
+  /** This program has events or changed values. The event `turn-granted` follows once the budget allows it (PROTOCOL 7.15). */
+  | { readonly type: 'turn-wanted' }
+  /** Uses a turn for the records of the program's topics, which are ordered by kind. */
+  | { readonly type: 'values-submitted'; readonly records: readonly BundleRecord[] }
+  /** Uses a turn for one batch of events, within `eventLimits`. */
+  | { readonly type: 'events-submitted'; readonly events: readonly ProgramEvent[] }
   /** This node's certificate was renewed. */
   | { readonly type: 'credential-renewed'; readonly credential: Uint8Array }
   /** The trusted roots changed. */

@@ -369,6 +369,33 @@ export const limits = {
   maxBackgroundOutstanding: 4,
   /** Maximum total size of the waiting questions and answers. */
   maxBackgroundBytes: 4_194_304,
+
+  /** The budget for the events and changed values of all programs together. */
+  programBundlesPerSecond: 200,
+  programBytesPerSecond: 524_288,
+  /** The budget is divided into at least this many shares, and a program gets one share. */
+  minProgramShares: 2,
+  /** A relay accepts this much of the budget in advance, so that it refuses nothing after a short stall. */
+  programBufferMs: 4_000,
+  /** Rate limit of the other bundles of one program: in the long run, and how much of it is accepted in advance. */
+  allowanceBundlesPerSecond: 32,
+  allowanceBytesPerSecond: 32_768,
+  allowanceBurstMs: 8_000,
+  /** A program is reported once it has pushed against its limit for this time. */
+  overBudgetMs: 10_000,
+  /** Minimum time between two bundles with events or changed values. A relay of 0.9.0 keeps only the newest of 10 ms. */
+  minTurnIntervalMs: 20,
+  /** Maximum total size of the events and changed values that wait for one peer. */
+  maxProgramQueueBytes: 1_048_576,
+  /** How long a member keeps batches of events for its peers, and their maximum total size. */
+  eventLogMs: 30_000,
+  maxEventLogBytes: 8_388_608,
+  /** How long a batch of events may be missing before it is requested. */
+  eventReorderMs: 100,
+  /** A missing batch counts as a gap after this many requests without progress. */
+  maxEventRequests: 20,
+  /** Maximum size of the logged batches of one origin in the answer to one graft. */
+  maxEventRepairBytes: 65_536,
 } as const;
 
 /** How long after its creation a bundle shows that its origin has not failed, milliseconds, if nobody reports a loss (PROTOCOL 8.3). */
@@ -419,6 +446,7 @@ export const reportedLimits = [
   'maxAnswerBytesPerSecond',
   'maxPeerPendingExchanges',
   'maxBackgroundBytes',
+  'maxProgramQueueBytes',
 ] as const satisfies readonly (keyof typeof limits)[];
 
 export type ReportedLimit = (typeof reportedLimits)[number];

@@ -35,6 +35,7 @@ export function dispatchMessage(parts: Parts, peer: PeerConnection, message: Mes
       return parts.tree.onIHave(peer, message.iHaves);
     case 'graft':
       parts.tree.onGraft(peer, message.wanted);
+      parts.eventLog.onGraft(peer, message.wanted);
       return parts.antiEntropy.answerGraft(peer, message.wanted);
     case 'prune':
       return parts.tree.onPrune(peer, message.prefixes);

@@ -163,6 +163,14 @@ export type EngineEvent =
   | { readonly type: 'answer-received'; readonly ticket: number; readonly origin: NodeId; readonly payload: Uint8Array }
   /** No further answer follows. `wasSent` is false if the question has exceeded a limit of this node. */
   | { readonly type: 'question-ended'; readonly ticket: number; readonly wasSent: boolean }
+  /** The answer to `turn-wanted`: the program may submit values or events once. */
+  | { readonly type: 'turn-granted' }
+  /** The next batch of events of an origin, for `decodeEvents`. The bytes must not be changed. */
+  | { readonly type: 'events-received'; readonly origin: NodeId; readonly batch: Uint8Array }
+  /** Events of an origin are missing at this place, or may be missing because the origin has crashed (PROTOCOL 7.18). */
+  | { readonly type: 'events-missed'; readonly origin: NodeId }
+  /** A program has sent more than its share for `overBudgetMs`. The event repeats while the program continues. */
+  | { readonly type: 'budget-exceeded'; readonly origin: NodeId }
   /** Something was dropped because of a limit. */
   | { readonly type: 'limit-reached'; readonly limit: ReportedLimit }
   /** The peer has answered a digest; counts the bundles in both directions. */

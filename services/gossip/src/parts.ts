@@ -8,6 +8,7 @@ import { HeldBundles } from './dissemination/held-bundles.js';
 import { IdleMode } from './dissemination/idle-mode.js';
 import { dropSupersededLiveSample, LiveSamples } from './dissemination/live-samples.js';
 import { Outbox } from './dissemination/outbox.js';
+import { ProgramQueue } from './dissemination/program-queue.js';
 import { Publisher } from './dissemination/publisher.js';
 import { WatchedNodes } from './dissemination/watched-nodes.js';
 import { kinds } from './format/bundle.js';
@@ -21,6 +22,8 @@ import { LostPeers } from './membership/lost-peers.js';
 import { Overlay } from './membership/overlay.js';
 import { storeViewDigest, ViewComparison } from './membership/view-digest.js';
 import { dispatchMessage } from './messages.js';
+import { EventLog } from './programs/event-log.js';
+import { Turns } from './programs/turns.js';
 import { Questions } from './questions/questions.js';
 import { Context } from './state/context.js';
 import type { Origin } from './state/origin.js';
@@ -45,6 +48,9 @@ export class Parts {
   readonly idleMode: IdleMode;
   readonly viewComparison: ViewComparison;
   readonly questions: Questions;
+  readonly programQueue: ProgramQueue;
+  readonly eventLog: EventLog;
+  readonly turns: Turns;
 
   constructor(config: EngineConfig) {
     this.context = new Context(config);
@@ -53,7 +59,10 @@ export class Parts {
     this.idleMode = new IdleMode(this.context, this.liveSamples);
     this.viewComparison = new ViewComparison(this.context);
     this.questions = new Questions(this.context, this.outbox, (via, why) => this.connections.refuse(via, why));
-    this.tree = new BroadcastTree(this.context, this.outbox);
+    this.programQueue = new ProgramQueue(this.context, this.outbox);
+    this.eventLog = new EventLog(this.context, this.outbox, this.programQueue);
+    this.turns = new Turns(this.context, (records) => this.publisher.publishProgramData(records));
+    this.tree = new BroadcastTree(this.context, this.outbox, this.programQueue);
     this.antiEntropy = new AntiEntropy(this.context, this.outbox);
     this.heldBundles = new HeldBundles(this.context);
     this.credentials = new CredentialRegistry(this.context, {
@@ -77,7 +86,14 @@ export class Parts {
         this.lostPeers.onMerged(origin, stored);
         this.watchedNodes.onMerged(origin, stored);
         this.idleMode.onMerged(stored, previousState);
+        this.eventLog.onAdmitted(stored, arrival.path === 'restored');
+        if (origin.isSelf) this.turns.review();
         if (previousState === null) for (const held of this.heldBundles.take(origin.id)) this.admission.receive(held);
+      },
+      lacksEvents: (bundle) => this.eventLog.lacks(bundle),
+      onLateEvents: (origin, stored, arrival) => {
+        this.tree.broadcast(origin, stored, arrival, origin.state);
+        this.eventLog.onAdmitted(stored, arrival.path === 'restored');
       },
       onDuplicate: (via, { path, hops }, origin) => path === 'eager' && this.tree.onDuplicate(via, origin, hops),
       onCredentialMissing: (via, prefix) => this.tree.requestCredential(via, prefix),
@@ -100,6 +116,7 @@ export class Parts {
     this.overlay = new Overlay(this.context, this.outbox, this.connections);
     this.detector = new FailureDetector(this.context, {
       onSuspected: (origins) => this.#onSuspected(origins),
+      onFailed: (origin) => this.eventLog.onGone(origin),
       onUnheard: () => this.watchedNodes.askForSamples(),
       onArchived: (origin) => this.#archive(origin),
       onExpired: (origin) => this.#forget(origin),
@@ -201,6 +218,7 @@ export class Parts {
   }
 
   #forget(origin: Origin): void {
+    if (origin.state !== 'failed') this.eventLog.onGone(origin);
     this.#archive(origin);
     this.detector.forget(origin);
     this.context.origins.forget(origin);

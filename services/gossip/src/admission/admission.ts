@@ -39,6 +39,7 @@ import {
   type ReceivedBundle,
 } from './bundle-checks.js';
 import type { CredentialRegistry } from './credential-registry.js';
+import { chargeProgram, isLimitedAsProgram } from './program-limits.js';
 import { exceedsProgramRights } from './program-rights.js';
 
 const empty: readonly number[] = [];
@@ -72,8 +73,13 @@ export interface AdmissionListener {
     previousState: MemberState | null,
     isHistorical: boolean,
   ): void;
+  /** Whether this node waits for the batch of events in this bundle (PROTOCOL 7.16). */
+  lacksEvents(bundle: DecodedBundle): boolean;
+  /** Such a batch was admitted. It is not stored with the origin, because a newer batch has superseded it. */
+  onLateEvents(origin: Origin, stored: StoredBundle, arrival: BundleArrival): void;
   /** A limit of the origin has displaced records of this node (PROTOCOL 4.2). */
   onOwnRecordsDropped(droppedKinds: readonly number[]): void;
+  /** The peer has sent a bundle that this node does not need: a duplicate, or a bundle beyond the origin's budget. */
   onDuplicate(via: PeerConnection, arrival: BundleArrival, origin: Origin): void;
   /** The sender must have the credential of this origin, which this node lacks (PROTOCOL 5.5). */
   onCredentialMissing(via: PeerConnection, prefix: Uint8Array): void;
@@ -132,10 +138,13 @@ export class Admission {
       bundle,
       arrivedAtMs: this.#context.nowMs,
       isHistorical: isHistorical(bundle, origin, arrival, this.#context),
+      fillsHole: this.#listener.lacksEvents(bundle),
     };
     // Checks 5 to 9.
     const reason = findRejectionReason('received', pending, origin, this.#context);
     if (reason === 'superseded' && via !== null) return this.#onDuplicate(arrival, id);
+    if (reason === 'over-budget' && via !== null && origin !== undefined)
+      this.#listener.onDuplicate(via, arrival, origin);
     if (reason === 'credential-missing' && via !== null)
       this.#listener.onCredentialMissing(via, header.origin.slice(0, 8));
     const rejection = reason ?? this.#checkCredentialHistory(pending, origin) ?? this.#checkCapacity(via);
@@ -274,21 +283,19 @@ export class Admission {
   }
 
   /** Charges the verification to the rate limit of the origin, which signed it, or of the peer if the origin is unknown. */
-  #rejectCredential(
-    { arrival, bundle, isHistorical }: PendingVerification,
-    credential: Uint8Array,
-    reason: RejectionReason,
-  ): void {
+  #rejectCredential(pending: PendingVerification, credential: Uint8Array, reason: RejectionReason): void {
+    const { arrival, bundle, isHistorical } = pending;
     const { origins, nowMs } = this.#context;
     const origin = origins.get(bundle.origin);
-    if (origin !== undefined) this.#chargeRateLimit(origin);
+    if (origin !== undefined) this.#chargeRateLimit(pending, origin);
     else arrival.via?.quota.rejectedCredentials.spend(1, nowMs);
     this.#rejectedCredentials.set(bundle.origin, { credential: credential.slice(), reason, atMs: nowMs, isHistorical });
     this.#reject(arrival, bundle.origin, reason);
   }
 
   /** PROTOCOL 5.10. */
-  #chargeRateLimit(origin: Origin): void {
+  #chargeRateLimit(pending: PendingVerification, origin: Origin): void {
+    if (isLimitedAsProgram(pending, origin, this.#context)) return chargeProgram(pending, origin, this.#context);
     origin.theoreticalArrivalMs = Math.max(origin.theoreticalArrivalMs, this.#context.nowMs) + emissionIntervalMs;
   }
 
@@ -300,7 +307,7 @@ export class Admission {
     if (credential === undefined) return this.#reject(arrival, bundle.origin, 'credential-missing');
     // Charge only verified bundles, here and in `#rejectCredential`. Otherwise an attacker could exhaust the limit of an
     // origin by replaying its bundles.
-    if (origin !== undefined) this.#chargeRateLimit(origin);
+    if (origin !== undefined) this.#chargeRateLimit(pending, origin);
     const rejection = findRejectionReason('verified', pending, origin, this.#context);
     if (rejection !== null) return this.#reject(arrival, bundle.origin, rejection);
     if (exceedsProgramRights(bundle, credential.facts)) return this.#reject(arrival, bundle.origin, 'not-for-programs');
@@ -330,6 +337,7 @@ export class Admission {
       currentKinds: superseding === bundle.kinds ? retained.kinds : superseding,
       ...(cutAgeMs > 0 && { cutAgeMs }),
     };
+    if (superseding.length === 0) return this.#listener.onLateEvents(origin, stored, arrival);
     const dropped = mergeBundle(origin, stored);
     if (dropped !== null) this.#context.reportLimitReached(dropped.limit);
     if (dropped !== null && origin.isSelf) this.#listener.onOwnRecordsDropped(dropped.kinds);

@@ -8,6 +8,7 @@ import { limitRejection, supersedingKinds } from '../state/merge.js';
 import type { Origin } from '../state/origin.js';
 import type { StoredBundle } from '../state/stored-bundle.js';
 import type { PeerConnection } from '../state/peers.js';
+import { exceedsProgramLimit, isLimitedAsProgram } from './program-limits.js';
 
 export interface BundleArrival {
   readonly bytes: Uint8Array;
@@ -29,6 +30,8 @@ export interface ReceivedBundle {
    * valid then.
    */
   readonly isHistorical: boolean;
+  /** The bundle has a batch of events that this node waits for, so it is admitted even if it is superseded. */
+  readonly fillsHole: boolean;
 }
 
 /**
@@ -91,12 +94,13 @@ const burstToleranceMs = limits.maxBundleBurst * emissionIntervalMs;
  */
 export function findRejectionReason(
   stage: 'received' | 'verified',
-  { arrival, bundle, isHistorical }: ReceivedBundle,
+  received: ReceivedBundle,
   origin: Origin | undefined,
   context: Context,
 ): RejectionReason | null {
+  const { arrival, bundle, isHistorical } = received;
   const { path, ageMs } = arrival;
-  const { origins, now, nowMs } = context;
+  const { origins, now } = context;
   const isReceived = stage === 'received';
   const isOwn = path === 'own';
   // Check 5. A received bundle of our own key is a duplicate if this node may have issued it. Otherwise only check 9 is left.
@@ -110,9 +114,7 @@ export function findRejectionReason(
     // Check 7.
     if (origins.isForgotten(bundle.origin, bundle.incarnation, bundle.sequence)) return 'departed';
     if (origins.isFull) return 'too-many-origins';
-    return isReceived && credentialToVerify({ arrival, bundle, isHistorical }, origin, context) === null
-      ? 'credential-missing'
-      : null;
+    return isReceived && credentialToVerify(received, origin, context) === null ? 'credential-missing' : null;
   }
   // Check 8.
   const isAfterFarewell = bundle.incarnation === origin.incarnation && bundle.sequence > origin.sequence;
@@ -120,19 +122,26 @@ export function findRejectionReason(
   if (origin.equivocatedIncarnation === bundle.incarnation) return 'equivocation';
   if (findBundleWithSameNumber(bundle, origin) === undefined) {
     const superseding = supersedingKinds(origin, bundle);
-    if (superseding.length === 0) return 'superseded';
-    const rejection = limitRejection(origin, bundle, superseding);
+    if (superseding.length === 0 && !received.fillsHole) return 'superseded';
+    const rejection =
+      (superseding.length === 0 ? null : limitRejection(origin, bundle, superseding)) ??
+      (isReceived && !isOwn ? rateRejection(received, origin, context) : null);
     if (rejection !== null) return rejection;
-    const isOverRate = origin.theoreticalArrivalMs + emissionIntervalMs > nowMs + burstToleranceMs;
-    if (isReceived && !isOwn && isOverRate) return 'too-frequent';
   }
-  if (!isReceived || credentialToVerify({ arrival, bundle, isHistorical }, origin, context) !== null) return null;
+  if (!isReceived || credentialToVerify(received, origin, context) !== null) return null;
   if (isHistorical) return isUnheard(origin, arrival) ? 'credential-missing' : null;
   if (origin.isArchived) return 'credential-missing';
   // A node keeps its own records after its credential has expired, so that it still watches. Its peers refuse them.
   if (isOwn) return null;
   const isExpired = origin.credential.facts.notAfterMs < now.wallMs - limits.expiredCredentialGraceMs;
   return isExpired ? 'credential-expired' : null;
+}
+
+/** PROTOCOL 5.10, 5.15 and 5.16. */
+function rateRejection(received: ReceivedBundle, origin: Origin, context: Context): RejectionReason | null {
+  if (isLimitedAsProgram(received, origin, context))
+    return exceedsProgramLimit(received, origin, context) ? 'over-budget' : null;
+  return origin.theoreticalArrivalMs + emissionIntervalMs > context.nowMs + burstToleranceMs ? 'too-frequent' : null;
 }
 
 /** An untrusted origin must show a trusted credential. Only the bundles that this node has stored itself need none. */

@@ -2,11 +2,12 @@
 import { type DecodedBundle, kinds } from '../format/bundle.js';
 import type { CredentialFacts } from '../format/credential.js';
 import { decodeDescriptor } from '../format/descriptor.js';
+import { eventsKind } from '../format/events.js';
 import { isProgram } from '../format/member-mode.js';
 import { revocationEntries, revocationsApplied } from '../format/revocations.js';
 import { seedEntries } from '../format/seed-list.js';
 import { isProgramCertificate } from '../format/spiffe-id.js';
-import { topicsKind } from '../format/topics.js';
+import { topicChangesKind, topicsKind } from '../format/topics.js';
 import { traceKindNumber } from '../format/trace.js';
 
 /** A kind that is added later is closed to programs until it is listed here. Only an operator can sign revocations and seeds. */
@@ -24,6 +25,8 @@ const programKinds: ReadonlySet<number> = new Set([
   revocationsApplied.number,
   seedEntries.number,
   topicsKind,
+  topicChangesKind,
+  eventsKind,
   traceKindNumber,
 ]);
 

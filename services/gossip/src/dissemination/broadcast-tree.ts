@@ -4,8 +4,10 @@
  * delivered it, and a bundle that was announced but does not arrive is fetched by a graft, which makes the link eager again.
  */
 import type { BundleArrival } from '../admission/bundle-checks.js';
+import { isTooBusyForRepair } from '../admission/program-limits.js';
 import { toHex } from '../format/bytes.js';
 import { kinds } from '../format/bundle.js';
+import { isProgramData } from '../format/events.js';
 import type { BundleId, IHave } from '../format/message.js';
 import { limits } from '../limits.js';
 import type { MemberState } from '../output.js';
@@ -15,6 +17,7 @@ import type { StoredBundle } from '../state/stored-bundle.js';
 import type { PeerConnection } from '../state/peers.js';
 import { pickMany } from '../state/random.js';
 import type { Outbox } from './outbox.js';
+import type { ProgramQueue } from './program-queue.js';
 
 /** Size of an empty IHAVE message, and maximum size of one entry. */
 const announceOverheadBytes = 1;
@@ -34,6 +37,7 @@ interface MissingBundle {
 export class BroadcastTree {
   readonly #context: Context;
   readonly #outbox: Outbox;
+  readonly #programQueue: ProgramQueue;
   /** Origins merged since the last announcement. */
   readonly #lazyQueue = new Set<Origin>();
   /** By prefix, hexadecimal. */
@@ -44,9 +48,10 @@ export class BroadcastTree {
   /** An urgent record, and an answer to a roll call, must also reach nodes whose parent has died. */
   #announcesToAll = false;
 
-  constructor(context: Context, outbox: Outbox) {
+  constructor(context: Context, outbox: Outbox, programQueue: ProgramQueue) {
     this.#context = context;
     this.#outbox = outbox;
+    this.#programQueue = programQueue;
   }
 
   /** Relays a merged bundle. `previousState` is null when the origin was unknown. */
@@ -59,7 +64,10 @@ export class BroadcastTree {
     }
     // Old records of an absent origin are not relayed: anti-entropy delivers them to nodes that lack them.
     if (origin.state === null || origin.state === 'failed' || origin.isArchived) return;
-    if (origin.state === 'left' && !stored.bundle.has(kinds.farewell)) return;
+    // A farewell may overtake the last events and values, which have a lower priority.
+    const isData = isProgramData(stored.bundle);
+    const isOvertaken = isData && arrival.path !== 'anti-entropy' && arrival.path !== 'restored';
+    if (origin.state === 'left' && !stored.bundle.has(kinds.farewell) && !isOvertaken) return;
     // Do not relay origins learned while catching up with a new peer: the other peers most likely know them.
     if (previousState === null && arrival.path === 'anti-entropy' && arrival.via?.catchUp) return;
     if (arrival.path === 'anti-entropy' && this.#context.catchUpPhase.isActive) return;
@@ -70,13 +78,17 @@ export class BroadcastTree {
       return this.#prune(via, origin);
     }
     // There is no tree yet, or it is outdated: flood.
-    if (previousState !== 'alive' && previousState !== 'suspect')
+    if (previousState !== 'alive' && previousState !== 'suspect' && !(isData && previousState === 'left'))
       for (const peer of this.#peersToFlood()) this.#addEager(peer, origin);
     if (via !== null) {
       this.#addLazy(via, origin);
       if (arrival.path !== 'anti-entropy') origin.parent = via;
     }
-    for (const peer of origin.eager) if (peer !== via) this.#outbox.queueBundle(peer, origin, stored);
+    for (const peer of origin.eager) {
+      if (peer === via) continue;
+      if (isData) this.#programQueue.add(peer, stored, 'eager');
+      else this.#outbox.queueBundle(peer, origin, stored);
+    }
     if (origin.eager.length + (via === null ? 0 : 1) >= peers.connected().length) return;
     this.#lazyQueue.add(origin);
     const { maySaveWork, rollCallUntilMs, slowdown, rest } = this.#context;
@@ -226,6 +238,7 @@ export class BroadcastTree {
         }
         continue;
       }
+      if (origin !== undefined && isTooBusyForRepair(origin, this.#context)) continue;
       if (!this.#awaitMissing(peer, iHave)) break;
     }
     if (shorterRoutes.length > 0) this.#graft(peer, shorterRoutes);

@@ -10,6 +10,7 @@
  */
 import { kinds } from '../format/bundle.js';
 import { protocolCapabilities } from '../format/capabilities.js';
+import { isProgramData } from '../format/events.js';
 import { limits } from '../limits.js';
 import type { MemberState } from '../output.js';
 import type { Context } from '../state/context.js';
@@ -27,9 +28,9 @@ export class IdleMode {
     this.#liveSamples = liveSamples;
   }
 
-  /** Only urgent records travel without a sample. `previousState` is null when the origin was unknown. */
+  /** Only urgent records and the data of programs travel without a sample. `previousState` is null when the origin was unknown. */
   onMerged({ bundle, createdAtMs }: StoredBundle, previousState: MemberState | null): void {
-    if (previousState === 'alive' && bundle.has(kinds.sample)) return;
+    if (previousState === 'alive' && (bundle.has(kinds.sample) || isProgramData(bundle))) return;
     // The renewal of a lease changes nothing in the view, so it needs no review.
     if (previousState === 'alive' && bundle.has(kinds.watched)) this.#speedUp();
     else this.onEvent(createdAtMs);

@@ -7,7 +7,6 @@ import type { KindRole } from '../config.js';
 import { type BundleRecord, isVolatileKind, kinds } from '../format/bundle.js';
 import { encodeCapabilities, protocolCapabilities } from '../format/capabilities.js';
 import { type Descriptor, encodeDescriptor, type MetricDefinition } from '../format/descriptor.js';
-import { encodeFarewell } from '../format/farewell.js';
 import { encodeSample, encodeSlowSample, toMultiple } from '../format/sample.js';
 import type { SubmittedRecord } from '../input.js';
 import { limits, republishIntervalMs } from '../limits.js';
@@ -85,7 +84,7 @@ export class Publisher {
   #slowValues: MeasuredValues | undefined;
   #slowMeasuredAtMs = 0;
   #phase: 'running' | 'leaving' | 'left' = 'running';
-  #retires = false;
+  #farewell: Uint8Array = new Uint8Array(0);
   /** Whether the next measurement answers a roll call or a scrape, and must therefore be published. */
   #isAnswerDue = false;
 
@@ -339,6 +338,11 @@ export class Publisher {
     if (this.#phase === 'running') this.#publish(kind, payload);
   }
 
+  /** Publishes events or changed values. No other record shares their bundle, which has a low priority (PROTOCOL 7.14). */
+  publishProgramData(records: readonly BundleRecord[]): void {
+    if (this.#phase === 'running') this.#signer.sign(records, (bytes) => this.#listener.onPublished(bytes));
+  }
+
   /** Asks for a measurement at once, unless the next one is near. */
   requestSample(): void {
     const { config, nowMs, sampleIntervalMs } = this.#context;
@@ -355,8 +359,8 @@ export class Publisher {
   }
 
   /** Publishes the farewell. `leave-completed` follows once all peers have it, or after `farewellDeadlineMs` (PROTOCOL 8.7). */
-  leave(retires: boolean): void {
-    this.#retires = retires;
+  leave(farewell: Uint8Array): void {
+    this.#farewell = farewell;
     this.#phase = 'leaving';
     this.#context.timers.set('farewell', this.#context.nowMs + limits.farewellDeadlineMs);
     this.#publishFarewell();
@@ -364,7 +368,7 @@ export class Publisher {
 
   #publishFarewell(): void {
     this.#pending.clear();
-    this.#publish(kinds.farewell, encodeFarewell(this.#retires));
+    this.#publish(kinds.farewell, this.#farewell);
   }
 
   /** Called after each step. */

@@ -25,6 +25,7 @@ export { chainErrorUnderRoots, continuesTrustedPath, isSelfSigned, namesIssuer }
 export * from './credential-check.js';
 export * from './descriptor.js';
 export * from './entries.js';
+export * from './events.js';
 export * from './exchange.js';
 export * from './farewell.js';
 export * from './ipv6.js';

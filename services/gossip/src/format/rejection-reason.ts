@@ -26,6 +26,7 @@ export const rejectionReasons = [
   'own-identity',
   'revoked',
   'not-for-programs',
+  'over-budget',
 ] as const;
 
 /** An honest node checks these before it relays a bundle, so the sender broke the protocol. */

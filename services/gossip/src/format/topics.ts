@@ -1,4 +1,4 @@
-/** The topics of a program that embeds the network: its newest value of each topic, in one record (PROTOCOL 4.28). */
+/** The topics of a program that embeds the network: its newest value of each topic, in a whole record and its changes (PROTOCOL 4.28). */
 import { Reader } from './reader.js';
 import { Writer } from './writer.js';
 
@@ -10,19 +10,47 @@ export interface TopicValue {
 }
 
 export const topicsKind = 200;
+export const topicChangesKind = 201;
 
 /** The values and the names of one origin together fit in one bundle, beside a sample. */
 export const topicLimits = { topics: 32, nameBytes: 64, valueBytes: 8_192, totalValueBytes: 12_288 } as const;
 
 export function encodeTopics(topics: readonly TopicValue[]): Uint8Array {
-  const writer = new Writer().varint(topics.length);
-  for (const { topic, version, value } of topics) writer.text(topic).varint(version).blob(value);
-  return writer.finish();
+  return writeTopics(new Writer(), topics);
+}
+
+/** @param base the highest version in the whole record that the changes follow */
+export function encodeTopicChanges(base: number, changes: readonly TopicValue[]): Uint8Array {
+  return writeTopics(new Writer().varint(base), changes);
 }
 
 /** Returns null for invalid bytes. The values are views of the payload. */
 export function decodeTopics(payload: Uint8Array): TopicValue[] | null {
-  const reader = new Reader(payload);
+  return readTopics(new Reader(payload));
+}
+
+/**
+ * Returns the present values of an origin from its two current records. Returns null while the whole record that the changes
+ * follow is missing. An unreadable record has no values.
+ */
+export function currentTopics(whole: Uint8Array | undefined, changes: Uint8Array | undefined): TopicValue[] | null {
+  const values = (whole && decodeTopics(whole)) ?? [];
+  if (changes === undefined) return values;
+  const reader = new Reader(changes);
+  const base = reader.varint();
+  const changed = readTopics(reader);
+  if (changed === null) return [];
+  if (base !== Math.max(0, ...values.map(({ version }) => version))) return null;
+  return [...changed, ...values.filter(({ topic }) => !changed.some((other) => other.topic === topic))];
+}
+
+function writeTopics(writer: Writer, topics: readonly TopicValue[]): Uint8Array {
+  writer.varint(topics.length);
+  for (const { topic, version, value } of topics) writer.text(topic).varint(version).blob(value);
+  return writer.finish();
+}
+
+function readTopics(reader: Reader): TopicValue[] | null {
   const topics = Array.from({ length: reader.varintUpTo(topicLimits.topics) }, () => ({
     topic: reader.text(topicLimits.nameBytes),
     version: reader.varint(),

@@ -3,6 +3,7 @@
  * question or an answer leaves only while the transport has little for the peer, and at a limited rate. A heartbeat or an
  * urgent record then waits for at most one burst and one answer.
  */
+import { isBusy, noteBackgroundMessage } from '../dissemination/background-window.js';
 import type { Outbox } from '../dissemination/outbox.js';
 import { toHex } from '../format/bytes.js';
 import type { Answer, Question } from '../format/message.js';
@@ -32,8 +33,6 @@ export class BackgroundQueue {
   readonly #queues = new Map<string, Queue>();
   /** All peers share this rate, because they share the machine's uplink. */
   readonly #rate = new TokenBucket(limits.backgroundBytesPerSecond, limits.backgroundBurstBytes, 0);
-  /** The sizes of the last messages that this queue has sent to each peer, newest first. */
-  readonly #lastSizes = new WeakMap<PeerConnection, readonly number[]>();
   #bytes = 0;
 
   constructor(context: Context, outbox: Outbox) {
@@ -63,25 +62,15 @@ export class BackgroundQueue {
     if (this.#queues.size > 0) this.#context.timers.setNoLaterThan('flush', this.#context.nowMs + retryMs);
   }
 
-  /** The transport reports only how many messages it has sent, so every unsent message may be from this queue. */
-  #sizesOfUnsent(peer: PeerConnection): readonly number[] {
-    return this.#lastSizes.get(peer)?.slice(0, peer.outstanding) ?? [];
-  }
-
-  #isBusy(peer: PeerConnection): boolean {
-    if (peer.queuedMessages.length > 0 || peer.outstanding >= limits.maxBackgroundOutstanding) return true;
-    return this.#sizesOfUnsent(peer).reduce((sum, bytes) => sum + bytes, 0) >= limits.backgroundBurstBytes;
-  }
-
   #drain(queue: Queue): void {
     const { nowMs } = this.#context;
     const { peer, waiting } = queue;
     for (let next = waiting[0]; next !== undefined; next = waiting[0]) {
       const bytes = approximateBytes(next.message);
       if (peer.phase === 'connected' && next.untilMs > nowMs) {
-        if (this.#isBusy(peer) || this.#rate.available(nowMs) <= 0) return;
+        if (isBusy(peer) || this.#rate.available(nowMs) <= 0) return;
         this.#rate.spend(bytes, nowMs);
-        this.#lastSizes.set(peer, [bytes, ...this.#sizesOfUnsent(peer)]);
+        noteBackgroundMessage(peer, bytes);
         this.#outbox.send(peer, next.message);
       }
       waiting.shift();

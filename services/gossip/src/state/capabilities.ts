@@ -3,6 +3,7 @@ import type { EngineConfig } from '../config.js';
 import { type DecodedBundle, kinds } from '../format/bundle.js';
 import { equalBytes, type NodeId } from '../format/bytes.js';
 import { type Capabilities, decodeCapabilities, protocolCapabilities } from '../format/capabilities.js';
+import { eventsKind } from '../format/events.js';
 import type { Origin } from './origin.js';
 import type { OriginTable } from './origins.js';
 import type { PeerConnection, PeerTable } from './peers.js';
@@ -21,6 +22,7 @@ const protocolKinds: readonly number[] = [
   kinds.lostPeers,
   kinds.watched,
   kinds.capabilities,
+  eventsKind,
 ];
 
 /** @param paceNames the names by which a scraped node announces its pace; null if nobody scrapes this node */

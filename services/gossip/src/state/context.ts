@@ -10,6 +10,7 @@ import { AnnouncedCapabilities } from './capabilities.js';
 import { CatchUpPhase } from './catch-up-phase.js';
 import { OriginTable } from './origins.js';
 import { PeerTable } from './peers.js';
+import { ProgramBudget } from './program-budget.js';
 import { PendingRequests } from './requests.js';
 import { Rest } from './rest.js';
 import { ScrapePace } from './scrape-pace.js';
@@ -32,6 +33,7 @@ export class Context {
   readonly slowdown = new Slowdown((output) => this.emit(output));
   readonly requests = new PendingRequests((request) => this.emit(request));
   readonly catchUpPhase = new CatchUpPhase((event) => this.emit(event));
+  readonly programBudget = new ProgramBudget();
   readonly allocator: Allocator;
   now: Now = { monotonicMs: 0, wallMs: 0 };
 
@@ -44,6 +46,10 @@ export class Context {
   credential: Uint8Array;
   /** Until this time, answers to the last roll call may still arrive. */
   rollCallUntilMs = Number.NEGATIVE_INFINITY;
+
+  // Written by engine.ts.
+  /** Whether this node has known all members at some time since its start. */
+  hasJoined = false;
 
   // Written by overlay.ts.
   /** The present address of this node for joins; null when the node cannot be dialled. */

@@ -4,6 +4,7 @@ import { type NodeId, nodeIdBytes, readInt32BE } from '../format/bytes.js';
 import type { CredentialFacts } from '../format/credential.js';
 import type { MemberState } from '../output.js';
 import type { PeerConnection } from './peers.js';
+import type { ProgramAccount } from './program-budget.js';
 import type { StoredBundle } from './stored-bundle.js';
 
 /** A credential that was admitted. */
@@ -64,6 +65,10 @@ export class Origin {
    * and returns only with a valid credential, like an unknown origin (PROTOCOL 8.9).
    */
   isArchived = false;
+
+  // Written by program-limits.ts.
+  /** What the origin has used of the limits of programs; null for a node. */
+  account: ProgramAccount | null = null;
 
   // Written by zone.ts.
   /** The zone in the origin's descriptor, or null. */

@@ -8,6 +8,8 @@ import { TokenBucket } from './token-bucket.js';
 export class PeerQuota {
   /** Bytes of bundles sent to it for anti-entropy and grafts (PROTOCOL 9.5). */
   readonly antiEntropyBytes: TokenBucket;
+  /** Bytes of logged events sent to the peer for grafts (PROTOCOL 7.17). */
+  readonly eventRepairBytes: TokenBucket;
   /** Joins accepted from it (PROTOCOL 6.7). */
   readonly joins: TokenBucket;
   /** Live samples accepted from the peer (PROTOCOL 8.17). */
@@ -26,6 +28,7 @@ export class PeerQuota {
   constructor(nowMs: number) {
     const { antiEntropyPeerBytesPerSecond, maxJoinsPerMinute, maxLiveSamplesPerSecond } = limits;
     this.antiEntropyBytes = new TokenBucket(antiEntropyPeerBytesPerSecond, antiEntropyPeerBytesPerSecond, nowMs);
+    this.eventRepairBytes = new TokenBucket(limits.programBytesPerSecond, limits.programBytesPerSecond, nowMs);
     this.joins = new TokenBucket(maxJoinsPerMinute / 60, maxJoinsPerMinute, nowMs);
     this.liveSamples = new TokenBucket(maxLiveSamplesPerSecond, maxLiveSamplesPerSecond, nowMs);
     this.rejectedCredentials = rejectedCredentialBucket(nowMs);

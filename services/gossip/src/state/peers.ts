@@ -65,6 +65,10 @@ export class PeerConnection {
   outstanding = 0;
   flushedAtMs = Number.NEGATIVE_INFINITY;
 
+  // Written by background-window.ts.
+  /** The sizes of the last messages of low priority, newest first. */
+  backgroundSizes: readonly number[] = [];
+
   // Written by broadcast-tree.ts.
   /** Origins for which this link is eager. */
   eagerOrigins = 0;

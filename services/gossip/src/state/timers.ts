@@ -15,6 +15,8 @@ const timerNames = [
   'answer',
   'farewell',
   'questions',
+  'turn',
+  'events',
 ] as const;
 
 export type EngineTimer = (typeof timerNames)[number];

@@ -70,6 +70,17 @@ export interface Message {
   readonly value: Uint8Array;
 }
 
+export interface Broadcast {
+  /** The member that has signed the event. */
+  readonly origin: Member;
+  readonly value: Uint8Array;
+}
+
+export interface Gap {
+  /** The member of which events were lost, or may have been lost. They may have had any topic. */
+  readonly origin: Member;
+}
+
 export interface MetricOptions {
   /** A gauge is a level, such as the length of a queue. A counter is a total that only grows until the program restarts. */
   readonly type: 'gauge' | 'counter';
@@ -100,7 +111,7 @@ export interface Network {
   /**
    * Replaces this member's value of a topic; an empty value deletes the topic. The promise resolves when the value is
    * accepted, and not when it has arrived.
-   * A member sends at most once a second, and then only the newest value of each topic. The promise rejects if the topic or
+   * A member that publishes faster than the network allows sends only the newest value of each topic. The promise rejects if the topic or
    * the value exceeds a limit, or if the network has stopped.
    */
   readonly publish: (topic: string, value: Uint8Array) => Promise<void>;
@@ -109,6 +120,22 @@ export interface Network {
    * value, and with an empty value when a value ends. Returns the function that ends the subscription.
    */
   readonly subscribe: (topic: string, listener: (message: Message) => unknown) => () => void;
+  /**
+   * Sends an event to every member that is connected now. This is no durable queue. The promise resolves when the event is
+   * in the next batch, so a sender that awaits it is slowed to the rate that the network allows. The promise rejects if the
+   * topic or the value exceeds a limit, if too many events wait, or if the network has stopped.
+   */
+  readonly broadcast: (topic: string, value: Uint8Array) => Promise<void>;
+  /**
+   * Calls the listener with each event of a topic, including this member's, once and in the order of its origin. Where events
+   * were lost, `onGap` is called instead. The next call waits for the promise of either function. Returns the function that
+   * ends the calls.
+   */
+  readonly onBroadcast: (
+    topic: string,
+    listener: (event: Broadcast) => unknown,
+    onGap: (gap: Gap) => unknown,
+  ) => () => void;
   /**
    * Calls the listener with each listed member, including this member, and then whenever a member joins, restarts, changes
    * its state or labels, or is removed. Returns the function that ends the calls.
@@ -133,7 +160,7 @@ export interface Network {
   readonly metricsFrom: (registry: MetricRegistry) => () => void;
   /** Returns the members that this member knows, including itself. */
   readonly members: () => Member[];
-  /** Sends the last values and a farewell, closes the port, and releases the folder. */
+  /** Sends the last values and events and a farewell, closes the port, and releases the folder. */
   readonly stop: () => Promise<void>;
 }
 

@@ -11,6 +11,12 @@ export function isolated(onError: ErrorListener | undefined): ErrorListener {
       .catch(() => undefined);
 }
 
+/** @param subject what the listener follows, such as a quoted topic */
+export function listenerError(subject: string, cause: unknown): Error {
+  const reason = cause instanceof Error ? `: ${cause.message}` : '.';
+  return new Error(`A listener of ${subject} has failed${reason}`, { cause });
+}
+
 /** Turns the warnings and errors of the log into errors for the program. */
 export function logTo(onError: ErrorListener): NetworkLog {
   const report = (fields: object, text: string): void => {

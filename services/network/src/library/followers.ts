@@ -9,7 +9,8 @@ import type { Member, MemberChange, Message } from './api.js';
 export interface Present {
   readonly member: Member;
   readonly incarnation: number;
-  readonly values: readonly TopicValue[];
+  /** Null while a part of the member's values has not arrived. */
+  readonly values: readonly TopicValue[] | null;
 }
 
 /** Calls a listener at most once. `present` is null for a member that is not listed. */
@@ -24,6 +25,7 @@ interface Delivered {
 export function followTopic(topic: string, listener: (message: Message) => unknown): Follower {
   const delivered = new Map<NodeId, Delivered>();
   return (id, present) => {
+    if (present?.values === null) return undefined;
     const last = delivered.get(id);
     const found = present?.values.find((value) => value.topic === topic);
     if (present === null || found === undefined || found.value.length === 0) {
@@ -59,6 +61,6 @@ function asRemoved(member: Member): Member {
   return { ...member, state: member.state === 'suspect' || member.state === 'failed' ? 'failed' : 'left' };
 }
 
-function copyOf(member: Member): Member {
+export function copyOf(member: Member): Member {
   return { ...member, labels: { ...member.labels } };
 }

@@ -1,8 +1,10 @@
 /** Turns the events of the engine into the errors that a program must know of, since the library writes no log. */
-import type { ConnectionId, EngineEvent, Now } from '@starling/gossip';
+import { BoundedMap, type ConnectionId, type EngineEvent, type NodeId, type Now } from '@starling/gossip';
+import type { Member } from './api.js';
 
 /** Members start in any order, so the first failed dials are no fault. */
 const patienceMs = 10_000;
+const maxReportedPrograms = 256;
 
 /** A peer gives this reason if another member has shown it this member's certificate first (PROTOCOL 3.4). */
 const takenCertificate = 'closed by the other side: its certificate belongs to another node';
@@ -40,5 +42,19 @@ export function watchNetworkFaults(
         new Error('Another process has used the key of this member. The folder was copied, or restored from a backup.'),
       );
     }
+  };
+}
+
+/** Returns the function that reports a program beyond its budget, once for each program. */
+export function watchOverBudget(onError: (error: Error) => void): (program: Member) => void {
+  const reported = new BoundedMap<NodeId, true>(maxReportedPrograms);
+  return ({ id, name }) => {
+    if (reported.has(id)) return;
+    reported.set(id, true);
+    onError(
+      new Error(
+        `The program ${name} (${id.slice(0, 8)}) sends more than its share of the network's budget, so its events and values are delayed or lost. The library never does so: stop or revoke that program.`,
+      ),
+    );
   };
 }

@@ -3,7 +3,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Descriptor, descriptorError, type Input, modeLabel, replicaLabel } from '@starling/gossip';
 import type { Clock } from '../clock.js';
 import { reservedLabels } from '../settings.js';
-import { minSendIntervalMs } from './own-topics.js';
+
+/** A descriptor has up to 8 kB, and goes to every member. */
+const minSendIntervalMs = 1_000;
 
 export interface OwnDescriptorOptions extends Pick<Descriptor, 'name' | 'version' | 'labels'> {
   readonly isReplica: boolean;

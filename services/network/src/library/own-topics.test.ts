@@ -1,51 +1,110 @@
-import { decodeTopics, submissionLimits, topicLimits } from '@starling/gossip';
+import {
+  currentTopics,
+  decodeTopics,
+  submissionLimits,
+  topicChangesKind,
+  topicLimits,
+  topicsKind,
+} from '@starling/gossip';
 import { expect, it } from 'vitest';
-import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.js';
 import { OwnTopics } from './own-topics.js';
 
 function openTopics() {
-  const time = new VirtualTime();
-  const payloads: Uint8Array[] = [];
-  const topics = new OwnTopics({ clock: time, scheduler: time.scheduler, send: (payload) => payloads.push(payload) });
-  const sent = () =>
-    payloads.map((payload) =>
-      decodeTopics(payload)!
-        .map(({ topic, value }) => `${topic}=${value[0]}`)
-        .join(),
-    );
-  return { time, topics, payloads, sent };
+  const network = { hasWholeReader: false };
+  const topics = new OwnTopics(() => network.hasWholeReader);
+  /** The current records by kind, as another member stores them. */
+  const records = new Map<number, Uint8Array>();
+  /** Uses a turn, and returns the bytes that were sent. */
+  const send = (): number => {
+    const input = topics.take();
+    const sent = input.type === 'values-submitted' ? input.records : [];
+    for (const { kind, payload } of sent) records.set(kind, payload);
+    return sent.reduce((sum, { payload }) => sum + payload.length, 0);
+  };
+  const describe = (values: ReturnType<typeof decodeTopics>) =>
+    values
+      ?.map(({ topic, value }) => `${topic}=${value[0]}`)
+      .sort()
+      .join();
+  const read = () => describe(currentTopics(records.get(topicsKind), records.get(topicChangesKind)));
+  const readWhole = () => describe(decodeTopics(records.get(topicsKind)!));
+  return { network, topics, records, send, read, readWhole };
 }
 
-it('a program that publishes too often sends only its newest value, once a second', async () => {
-  const { time, topics, sent } = openTopics();
-  for (let step = 0; step < 25; step++) {
-    topics.set('count', Uint8Array.of(step));
-    await time.advance(100);
-  }
-  await time.advance(5_000);
-  expect(sent()).toEqual(['count=0', 'count=9', 'count=19', 'count=24']);
-});
+function openLargeTopics() {
+  const opened = openTopics();
+  opened.topics.set('large', new Uint8Array(8_000));
+  opened.topics.set('small', new Uint8Array(8));
+  opened.send();
+  return opened;
+}
 
-it('a record has the newest value of every topic, as it was at the call', async () => {
-  const { time, topics, sent } = openTopics();
-  const buffer = Buffer.of(1);
+it('a turn sends the newest value of every topic, as it was at the call', () => {
+  const { topics, send, read } = openTopics();
+  const buffer = Buffer.of(0);
   topics.set('a', buffer);
+  topics.set('a', buffer.fill(1));
   topics.set('b', buffer.fill(2));
   buffer.fill(3);
-  await time.advance(10);
-  expect(sent()).toEqual(['a=1,b=2']);
+  send();
+  expect([read(), topics.hasNews]).toEqual(['a=1,b=2', false]);
 });
 
-it('a flush sends a waiting value at once, and nothing twice', async () => {
-  const { time, topics, sent } = openTopics();
-  topics.set('a', Uint8Array.of(1));
-  await time.advance(10);
-  topics.set('a', Uint8Array.of(2));
-  topics.flush();
-  expect(sent()).toEqual(['a=1', 'a=2']);
-  topics.flush();
-  await time.advance(5_000);
-  expect(sent()).toHaveLength(2);
+it('a change of one value does not send the other values again', () => {
+  const { topics, send, read } = openLargeTopics();
+  for (let step = 1; step <= 2_000; step++) {
+    topics.set('small', new Uint8Array(8).fill(step));
+    expect(send()).toBeLessThan(24);
+  }
+  expect(read()).toBe(`large=0,small=${2_000 % 256}`);
+});
+
+it('an earlier change is repeated only until a whole record is cheaper', () => {
+  const { topics, send, read } = openLargeTopics();
+  topics.set('medium', new Uint8Array(1_000).fill(5));
+  const sizes = Array.from({ length: 100 }, (_, step) => {
+    topics.set('small', Uint8Array.of(step));
+    return send();
+  });
+  expect(sizes.reduce((sum, bytes) => sum + bytes)).toBeLessThan(2 * 9_000 + 100 * 24);
+  expect(sizes.at(-1)).toBeLessThan(24);
+  expect(read()).toBe('large=0,medium=5,small=99');
+});
+
+it('a reader that has missed a whole record waits for it, and shows no outdated value', () => {
+  const { topics, records, send, read } = openLargeTopics();
+  const first = records.get(topicsKind)!;
+  topics.set('large', new Uint8Array(8_000).fill(1));
+  send();
+  topics.set('small', Uint8Array.of(2));
+  send();
+  expect(read()).toBe('large=1,small=2');
+  records.set(topicsKind, first);
+  expect(read()).toBeUndefined();
+});
+
+it.each(['a program of 0.9.0 appears', 'the member stops'])('the whole record catches up when %s', (reason) => {
+  const { network, topics, send, readWhole } = openLargeTopics();
+  topics.set('small', Uint8Array.of(1));
+  send();
+  expect([readWhole(), topics.hasNews]).toEqual(['large=0,small=0', false]);
+  if (reason === 'the member stops') topics.prepareStop();
+  else network.hasWholeReader = true;
+  expect(topics.hasNews).toBe(true);
+  send();
+  expect([readWhole(), topics.hasNews]).toEqual(['large=0,small=1', false]);
+});
+
+it('a value stays deleted after its place was given to other topics', () => {
+  const { topics, send, read } = openLargeTopics();
+  topics.set('small', new Uint8Array());
+  for (let job = 0; job < 100; job++) {
+    for (const value of [Uint8Array.of(1), new Uint8Array()]) {
+      topics.set(`job-${job}`, value);
+      send();
+      expect(read()?.match(/[\w-]+=\d/g)).toEqual(value.length > 0 ? [`job-${job}=1`, 'large=0'] : ['large=0']);
+    }
+  }
 });
 
 it.each([
@@ -56,36 +115,38 @@ it.each([
   ['ä'.repeat(33), new Uint8Array(), 'must have 1 to 64 bytes, but it has 66'],
   ['a\n', new Uint8Array(), 'has a control character'],
   [undefined, new Uint8Array(), 'The topic must be a string'],
-])('a refused value names its cause, and leaves the present values as they are (%#)', async (topic, value, message) => {
-  const { time, topics, sent } = openTopics();
+])('a refused value names its cause, and leaves the present values as they are (%#)', (topic, value, message) => {
+  const { topics, send, read } = openTopics();
   topics.set('a', new Uint8Array(8_192).fill(7));
   expect(() => topics.set(topic as string, value as Uint8Array)).toThrow(message);
-  await time.advance(10);
-  expect(sent()).toEqual(['a=7']);
+  send();
+  expect(read()).toBe('a=7');
 });
 
-it('the largest allowed record fits in a bundle, and a further topic is refused', async () => {
-  const { time, topics, payloads } = openTopics();
+it('the largest allowed record fits in a bundle, and a further topic is refused', () => {
+  const { topics, records, send } = openTopics();
   const value = new Uint8Array(topicLimits.totalValueBytes / topicLimits.topics);
   const nameOf = (index: number) => String(index).padStart(topicLimits.nameBytes, '-');
   for (let index = 0; index < topicLimits.topics; index++) topics.set(nameOf(index), value);
   topics.set(nameOf(0), value);
   expect(() => topics.set('more', Uint8Array.of(1))).toThrow('at most 32 topics');
-  await time.advance(10);
+  send();
   const longestVersionBytes = 8;
-  expect(payloads[0]!.length + topicLimits.topics * longestVersionBytes).toBeLessThan(submissionLimits.payloadBytes);
-  expect(decodeTopics(payloads[0]!)).toHaveLength(topicLimits.topics);
+  expect(records.get(topicsKind)!.length + topicLimits.topics * longestVersionBytes).toBeLessThan(
+    submissionLimits.payloadBytes,
+  );
+  expect(decodeTopics(records.get(topicsKind)!)).toHaveLength(topicLimits.topics);
 });
 
-it('an empty value frees the place of its topic, and stays in the record until that place is needed', async () => {
-  const { time, topics, payloads } = openTopics();
+it('an empty value frees the place of its topic, and stays in the record until that place is needed', () => {
+  const { topics, records, send } = openTopics();
   topics.set('lasting', Uint8Array.of(1));
   for (let job = 0; job < 100; job++) {
     topics.set(`job-${job}`, Uint8Array.of(1));
     topics.set(`job-${job}`, new Uint8Array());
   }
   topics.set('never-published', new Uint8Array());
-  await time.advance(10);
-  const sizes = decodeTopics(payloads[0]!)!.map(({ topic, value }) => `${topic}:${value.length}`);
+  send();
+  const sizes = decodeTopics(records.get(topicsKind)!)!.map(({ topic, value }) => `${topic}:${value.length}`);
   expect(sizes).toEqual(['lasting:1', ...Array.from({ length: 31 }, (_, index) => `job-${69 + index}:0`)]);
 });

@@ -1,50 +1,95 @@
-/** The values that this member publishes. They travel in one record, which is sent at a limited rate. */
-import { encodeTopics, encodeUtf8, topicLimits, type TopicValue } from '@starling/gossip';
-import type { Scheduler, Task } from '@starling/runtime';
-import type { Clock } from '../clock.js';
+/**
+ * The values that this member publishes (PROTOCOL 4.28). One record has all values, and a second record has the values that
+ * have changed since. The whole record is sent again if it adds little to the changes, or once the repeated changes have cost
+ * as many bytes as it adds.
+ */
+import {
+  encodeTopicChanges,
+  encodeTopics,
+  encodeUtf8,
+  type Input,
+  topicChangesKind,
+  topicLimits,
+  topicsKind,
+  type TopicValue,
+} from '@starling/gossip';
+import type { Source } from './sender.js';
 
-/** Each record costs every member of the network a check of its signature. */
-export const minSendIntervalMs = 1_000;
-
-export interface OwnTopicsOptions {
-  readonly clock: Clock;
-  readonly scheduler: Pick<Scheduler, 'after'>;
-  readonly send: (payload: Uint8Array) => void;
-}
-
-export class OwnTopics {
-  readonly #options: OwnTopicsOptions;
+export class OwnTopics implements Source {
+  /** Whether a present member reads only the whole record, as a program of 0.9.0 does. */
+  readonly #hasWholeReader: () => boolean;
   readonly #values = new Map<string, TopicValue>();
+  /** The values since the last whole record. */
+  readonly #changes = new Map<string, TopicValue>();
   #version = 0;
-  #sentAtMs = Number.NEGATIVE_INFINITY;
-  #plannedSend: Task | null = null;
+  #sentVersion = 0;
+  /** The highest version in the last whole record; 0 if the next record must be whole. */
+  #baseVersion = 0;
+  /** The bytes of the changes that were sent more than once since the last whole record. */
+  #repeatedBytes = 0;
 
-  constructor(options: OwnTopicsOptions) {
-    this.#options = options;
+  constructor(hasWholeReader: () => boolean) {
+    this.#hasWholeReader = hasWholeReader;
+  }
+
+  get hasNews(): boolean {
+    return this.#version > this.#sentVersion || (this.#version > this.#baseVersion && this.#needsWhole);
+  }
+
+  get #needsWhole(): boolean {
+    return this.#baseVersion === 0 || this.#hasWholeReader();
   }
 
   /** An empty value deletes the topic. @throws TypeError or RangeError, and then changes nothing */
   set(topic: string, value: Uint8Array): void {
     checkTopic(topic);
-    this.#checkValue(topic, value);
+    checkValue(topic, value, topicLimits.valueBytes);
+    this.#checkRoom(topic, value);
     if (!this.#values.has(topic)) {
       if (value.length === 0) return;
       this.#makeRoom();
     }
     // The program may reuse its buffer.
-    this.#values.set(topic, { topic, version: ++this.#version, value: Uint8Array.from(value) });
-    const { clock, scheduler } = this.#options;
-    const waitMs = Math.max(0, this.#sentAtMs + minSendIntervalMs - clock.now().monotonicMs);
-    this.#plannedSend ??= scheduler.after(waitMs, () => this.flush());
+    const changed = { topic, version: ++this.#version, value: Uint8Array.from(value) };
+    this.#values.set(topic, changed);
+    if (!this.#changes.has(topic) && this.#changes.size >= topicLimits.topics) this.#baseVersion = 0;
+    else this.#changes.set(topic, changed);
   }
 
-  /** Sends the values now if any of them has not been sent. */
-  flush(): void {
-    if (this.#plannedSend === null) return;
-    this.#plannedSend.cancel();
-    this.#plannedSend = null;
-    this.#sentAtMs = this.#options.clock.now().monotonicMs;
-    this.#options.send(encodeTopics([...this.#values.values()]));
+  /** Sends the whole record again, because a new incarnation has superseded all records of this member. */
+  repeatAll(): void {
+    this.#baseVersion = 0;
+  }
+
+  /** Folds the changes into the whole record, which a program of 0.9.0 can read if it starts after this member has stopped. */
+  prepareStop(): void {
+    if (this.#version > this.#baseVersion) this.#baseVersion = 0;
+  }
+
+  take(): Input {
+    const changes = [...this.#changes.values()];
+    const changedBytes = bytesOf(changes);
+    const unchangedBytes = bytesOf([...this.#values.values()]) - changedBytes;
+    this.#repeatedBytes += bytesOf(changes.filter(({ version }) => version <= this.#sentVersion));
+    if (this.#needsWhole || unchangedBytes <= Math.max(this.#repeatedBytes, changedBytes / 4)) return this.#takeWhole();
+    this.#sentVersion = this.#version;
+    const payload = encodeTopicChanges(this.#baseVersion, changes);
+    return { type: 'values-submitted', records: [{ kind: topicChangesKind, payload }] };
+  }
+
+  takeLast(): Input {
+    return this.#takeWhole();
+  }
+
+  #takeWhole(): Input {
+    this.#changes.clear();
+    this.#repeatedBytes = 0;
+    this.#sentVersion = this.#baseVersion = this.#version;
+    const records = [
+      { kind: topicsKind, payload: encodeTopics([...this.#values.values()]) },
+      { kind: topicChangesKind, payload: encodeTopicChanges(this.#baseVersion, []) },
+    ];
+    return { type: 'values-submitted', records };
   }
 
   /** An empty value stays in the record until its place is needed, since a program of 0.9.0 notices no other end. */
@@ -55,14 +100,8 @@ export class OwnTopics {
     if (oldest !== undefined) this.#values.delete(oldest.topic);
   }
 
-  #checkValue(topic: string, value: Uint8Array): void {
-    const { topics, valueBytes, totalValueBytes } = topicLimits;
-    if (!(value instanceof Uint8Array))
-      throw new TypeError(
-        `The value of "${topic}" must be a Uint8Array or a Buffer. For a text, use Buffer.from(text).`,
-      );
-    if (value.length > valueBytes)
-      throw new RangeError(`The value of "${topic}" has ${value.length} bytes, but the limit is ${valueBytes}.`);
+  #checkRoom(topic: string, value: Uint8Array): void {
+    const { topics, totalValueBytes } = topicLimits;
     const others = [...this.#values.values()].filter((other) => other.topic !== topic && other.value.length > 0);
     if (value.length > 0 && others.length >= topics)
       throw new RangeError(
@@ -74,6 +113,18 @@ export class OwnTopics {
         `With this value of "${topic}", all values of this member would have ${totalBytes} bytes, but the limit is ${totalValueBytes}.`,
       );
   }
+}
+
+function bytesOf(values: readonly TopicValue[]): number {
+  return values.reduce((sum, { topic, value }) => sum + topic.length + value.length, 0);
+}
+
+/** @throws TypeError or RangeError */
+export function checkValue(topic: string, value: Uint8Array, maxBytes: number): void {
+  if (!(value instanceof Uint8Array))
+    throw new TypeError(`The value of "${topic}" must be a Uint8Array or a Buffer. For a text, use Buffer.from(text).`);
+  if (value.length > maxBytes)
+    throw new RangeError(`The value of "${topic}" has ${value.length} bytes, but the limit is ${maxBytes}.`);
 }
 
 /** @throws TypeError or RangeError */

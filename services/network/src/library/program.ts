@@ -1,19 +1,30 @@
-/** Runs the metrics, the topics and the list of members for a program. The caller passes the key, the files, the clock and the sockets. */
+/** Runs the metrics, the topics, the events and the list of members for a program. The caller passes the key, the files, the clock and the sockets. */
 import { setImmediate } from 'node:timers/promises';
-import { encodeTraceStep, type Input, type NodeId, topicsKind, traceKindNumber } from '@starling/gossip';
+import {
+  encodeTraceStep,
+  type Input,
+  type NodeId,
+  topicChangesKind,
+  topicsKind,
+  traceKindNumber,
+} from '@starling/gossip';
 import { TaskGroup } from '@starling/runtime';
 import { LocalMember, type MemberResources } from '../local-member.js';
 import type { MemberList } from '../members/member-list.js';
 import { TraceParticipant } from '../traces/participant.js';
 import type { Member, TestMember } from './api.js';
+import { EventListeners } from './event-listeners.js';
 import { Joining } from './joining.js';
-import { watchNetworkFaults } from './network-faults.js';
+import { watchNetworkFaults, watchOverBudget } from './network-faults.js';
 import { followOperatorLists, operatorListKinds } from './operator-lists.js';
 import { OwnDescriptor } from './own-descriptor.js';
+import { OwnEvents } from './own-events.js';
 import { OwnMetrics, valuesBySeries } from './own-metrics.js';
 import { OwnTopics } from './own-topics.js';
+import { Sender } from './sender.js';
 import { Subscriptions } from './subscriptions.js';
 import { watchUnansweredUdp } from './tcp-fallback.js';
+import { watchWholeReaders } from './whole-readers.js';
 
 export interface ProgramOptions {
   /** The release of Starling. */
@@ -35,6 +46,7 @@ export async function startProgram(resources: MemberResources, options: ProgramO
   const { version, operatorKeys, isReplica, onError } = options;
   const scheduler = new TaskGroup(resources.scheduler, (error) => onError(error as Error));
   const reportFaults = watchNetworkFaults(clock.now(), onError);
+  const reportOverBudget = watchOverBudget(onError);
   const reportUnansweredUdp = watchUnansweredUdp({
     tcpReasonOf: (connection) => member.driver.transport?.statistics(connection)?.tcpReason ?? null,
     scheduler,
@@ -59,7 +71,7 @@ export async function startProgram(resources: MemberResources, options: ProgramO
   };
   const member: LocalMember = new LocalMember(resources, {
     descriptor: descriptor.current,
-    understoodKinds: [topicsKind, traceKindNumber, ...operatorListKinds],
+    understoodKinds: [topicsKind, topicChangesKind, traceKindNumber, ...operatorListKinds],
     // The sample is the heartbeat of this member. The program's readers run outside the engine's step.
     sample: () => {
       if (!ownMetrics.hasSources) return takeSample();
@@ -71,27 +83,34 @@ export async function startProgram(resources: MemberResources, options: ProgramO
       reportUnansweredUdp(event);
       joining.review();
       traces.onEvent(event);
+      eventListeners.onEvent(event);
+      if (event.type === 'turn-granted') sender.onTurn();
+      if (event.type === 'budget-exceeded') reportOverBudget(members.originOf(event.origin));
+      if (event.type === 'own-identity-conflict' && !event.repeated) {
+        ownTopics.repeatAll();
+        sender.request();
+      }
     },
   });
   const { members } = member;
   const subscriptions = new Subscriptions({ members, scheduler, onError });
+  const eventListeners = new EventListeners((id) => members.originOf(id), onError);
   const joining = new Joining(member, scheduler);
   if (isReplica) member.driver.retireWithFarewell();
-  const sendRecord = (kind: number, payload: Uint8Array): void =>
-    member.driver.feed({ type: 'records-submitted', records: [{ kind, payload, isUrgent: true }] });
   const traces = new TraceParticipant({
     self: identity.nodeId,
     clock,
     scheduler,
     random: resources.random,
     memberCount: () => members.states().length,
-    publish: (step) => sendRecord(traceKindNumber, encodeTraceStep(step)),
+    publish: (step) => {
+      const records = [{ kind: traceKindNumber, payload: encodeTraceStep(step), isUrgent: true }];
+      member.driver.feed({ type: 'records-submitted', records });
+    },
   });
-  const ownTopics = new OwnTopics({
-    clock,
-    scheduler,
-    send: (payload) => sendRecord(topicsKind, payload),
-  });
+  const ownTopics: OwnTopics = new OwnTopics(watchWholeReaders(members, () => sender.request()));
+  const ownEvents = new OwnEvents();
+  const sender = new Sender((input) => member.driver.feed(input), [ownTopics, ownEvents]);
   const saveLists = await followOperatorLists({ ...resources, scheduler, operatorKeys, member, members });
   await member.start().catch((error: unknown) => {
     scheduler.cancelAll();
@@ -102,9 +121,11 @@ export async function startProgram(resources: MemberResources, options: ProgramO
   let stopping: Promise<void> | null = null;
   const stop = async (): Promise<void> => {
     subscriptions.clear();
+    eventListeners.clear();
     joining.stop();
-    ownTopics.flush();
+    ownTopics.prepareStop();
     try {
+      await sender.finish(scheduler);
       await member.stop();
     } finally {
       scheduler.cancelAll();
@@ -121,12 +142,23 @@ export async function startProgram(resources: MemberResources, options: ProgramO
     publish: async (topic, value) => {
       requireRunning();
       ownTopics.set(topic, value);
+      sender.request();
       // Without this turn of the event loop, a program that publishes in a loop would starve the network.
       await setImmediate();
     },
     subscribe: (topic, listener) => {
       requireRunning();
       return subscriptions.add(topic, listener);
+    },
+    broadcast: async (topic, value) => {
+      requireRunning();
+      const accepted = ownEvents.add(topic, value);
+      sender.request();
+      await accepted;
+    },
+    onBroadcast: (topic, listener, onGap) => {
+      requireRunning();
+      return eventListeners.add(topic, listener, onGap);
     },
     onMember: (listener) => {
       requireRunning();

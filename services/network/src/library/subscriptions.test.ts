@@ -1,4 +1,4 @@
-import { encodeTopics, type StoredBundle } from '@starling/gossip';
+import { encodeTopics, type StoredBundle, topicsKind } from '@starling/gossip';
 import { expect, it } from 'vitest';
 import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.js';
 import type { CurrentRecord, ListedMember } from '../members/member-list.js';
@@ -19,7 +19,7 @@ function openSubscriptions() {
       newestOf: (id) => ({ bundle: { incarnation: records.get(id)?.incarnation } }) as StoredBundle,
       onChange: (listener) => void (onChange = listener),
       onRecord: () => undefined,
-      recordOf: (id) => records.get(id) ?? null,
+      recordOf: (id, kind) => (kind === topicsKind ? (records.get(id) ?? null) : null),
       states: () => [...records.keys()].map((id) => ({ id, state: 'alive', sinceMs: 0 })),
     },
     scheduler: time.scheduler,

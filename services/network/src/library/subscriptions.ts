@@ -2,10 +2,11 @@
  * Shows each changed member to the followers of the program's listeners. A listener runs outside the steps of the engine,
  * so the listener may publish, subscribe, stop or throw.
  */
-import { decodeTopics, type NodeId, topicsKind } from '@starling/gossip';
+import { currentTopics, type NodeId, topicChangesKind, topicsKind } from '@starling/gossip';
 import type { Scheduler, Task } from '@starling/runtime';
 import type { MemberList } from '../members/member-list.js';
 import type { Network } from './api.js';
+import { listenerError } from './error-listener.js';
 import { type Follower, followMembers, followTopic, type Present } from './followers.js';
 import { checkTopic } from './own-topics.js';
 
@@ -29,7 +30,7 @@ export class Subscriptions {
   constructor(options: SubscriptionsOptions) {
     this.#options = options;
     options.members.onChange((id) => this.#planDelivery(id));
-    options.members.onRecord(topicsKind, (id) => this.#planDelivery(id));
+    for (const kind of [topicsKind, topicChangesKind]) options.members.onRecord(kind, (id) => this.#planDelivery(id));
   }
 
   /** Returns the function that ends the subscription. @throws TypeError or RangeError */
@@ -72,10 +73,7 @@ export class Subscriptions {
     if (present?.member.state === 'alive' && this.#options.members.awaitsDescriptor(id)) return;
     // A listener may end other subscriptions, or add subscriptions, which get their values in a later turn.
     for (const [follower, subject] of [...this.#followers]) {
-      const report = (cause: unknown): void => {
-        const reason = cause instanceof Error ? `: ${cause.message}` : '.';
-        this.#options.onError(new Error(`A listener of ${subject} has failed${reason}`, { cause }));
-      };
+      const report = (cause: unknown): void => this.#options.onError(listenerError(subject, cause));
       try {
         if (this.#followers.has(follower)) Promise.resolve(follower(id, present)).catch(report);
       } catch (error) {
@@ -88,8 +86,10 @@ export class Subscriptions {
     const { members } = this.#options;
     const member = members.get(id);
     if (member === null) return null;
-    const record = members.recordOf(id, topicsKind);
-    const values = (record && decodeTopics(record.payload)) ?? [];
+    const values = currentTopics(
+      members.recordOf(id, topicsKind)?.payload,
+      members.recordOf(id, topicChangesKind)?.payload,
+    );
     return { member, incarnation: members.newestOf(id)?.bundle.incarnation ?? 0, values };
   }
 }

@@ -27,6 +27,28 @@ describe('startTestNetwork', () => {
     if (hasQuic) expect([...three.errors, ...one.errors]).toEqual([]);
   });
 
+  it('gives members whose events all arrive in order, also the last events before a stop', async () => {
+    const [a, ...others] = (await start(3)).members as TestMembers<3>;
+    const seen = others.map((member) => {
+      const numbers: (number | 'gap')[] = [];
+      member.onBroadcast(
+        'keys',
+        ({ value }) => numbers.push(Buffer.from(value).readUInt32BE()),
+        () => numbers.push('gap'),
+      );
+      return numbers;
+    });
+    const sent = Array.from({ length: 500 }, (_, number) => number);
+    const buffer = Buffer.alloc(130);
+    for (const number of sent) {
+      buffer.writeUInt32BE(number);
+      await a.broadcast('keys', buffer);
+    }
+    await a.stop();
+    await expect.poll(() => seen).toEqual([sent, sent]);
+    await expect(a.broadcast('keys', buffer)).rejects.toThrow('The network has stopped.');
+  });
+
   it('gives members that still gossip after the first member has stopped', async () => {
     const [a, b, c] = (await start(3)).members as TestMembers<3>;
     await a.stop();

@@ -92,6 +92,12 @@ export class MemberList {
     return { id, name: description.name, labels: { ...description.labels }, state };
   }
 
+  /** Describes the origin of a signed record, even if the member is not listed yet. A member without a state is suspect. */
+  originOf(id: NodeId): ListedMember {
+    const { name = '', labels = {} } = this.#describe(id) ?? {};
+    return { id, name, labels, state: this.#states.get(id)?.state ?? 'suspect' };
+  }
+
   /**
    * Returns true if the member has started again, and the descriptor of its new run has not arrived yet. Until then, `get`
    * returns the name and the labels of the previous run.

@@ -74,7 +74,12 @@ export class EventLog {
 
 /** There may be thousands of these events per second. */
 function isHighVolume({ type }: EngineEvent): boolean {
-  return type === 'bundle-merged' || type === 'duplicate-received' || type === 'message-counted';
+  return (
+    type === 'bundle-merged' ||
+    type === 'events-received' ||
+    type === 'duplicate-received' ||
+    type === 'message-counted'
+  );
 }
 
 const lines: { readonly [Type in EngineEvent['type']]: (event: Extract<EngineEvent, { type: Type }>) => Line } = {
@@ -86,6 +91,15 @@ const lines: { readonly [Type in EngineEvent['type']]: (event: Extract<EngineEve
   'question-received': ({ question: { asker } }) => ['trace', 'Question received', { asker }],
   'answer-received': ({ origin, ticket }) => ['trace', 'Answer received', { origin, ticket }],
   'question-ended': ({ ticket, wasSent }) => ['trace', 'Question ended', { ticket, wasSent }],
+  'turn-granted': () => ['trace', 'Turn granted', {}],
+  'events-received': ({ origin }) => ['trace', 'Events received', { origin }],
+  'events-missed': ({ origin }) => ['debug', 'Events of a program are missing', { origin }],
+  'budget-exceeded': ({ origin }) => [
+    'warn',
+    'A program sends more than its share of the budget, and its excess is dropped',
+    { origin },
+    'budget-exceeded',
+  ],
   'duplicate-received': ({ origin, via }) => ['trace', 'Duplicate record received', { origin, via }],
   'message-counted': ({ direction, kind, bytes, bundles }) => [
     'trace',

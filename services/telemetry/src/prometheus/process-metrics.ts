@@ -246,6 +246,10 @@ function count(counters: Counters, event: EngineEvent): void {
     case 'question-received':
     case 'answer-received':
     case 'question-ended':
+    case 'turn-granted':
+    case 'events-received':
+    case 'events-missed':
+    case 'budget-exceeded':
       return;
   }
 }

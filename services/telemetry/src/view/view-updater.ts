@@ -125,6 +125,10 @@ export class ViewUpdater {
       case 'question-received':
       case 'answer-received':
       case 'question-ended':
+      case 'turn-granted':
+      case 'events-received':
+      case 'events-missed':
+      case 'budget-exceeded':
         return;
     }
   }

@@ -1,0 +1,59 @@
+/**
+ * Gives this program its turns to send events or changed values (PROTOCOL 7.15). The program asks for a turn, and collects what
+ * it has until the turn comes. So a lone event leaves at once, and a burst shares one signature.
+ */
+import type { BundleRecord } from '../format/bundle.js';
+import { encodeBatch, eventsKind, type ProgramEvent } from '../format/events.js';
+import { limits } from '../limits.js';
+import type { Context } from '../state/context.js';
+
+/** Other senders may finish, so a long wait is computed anew after this time. */
+const maxWaitMs = 100;
+
+export class Turns {
+  readonly #context: Context;
+  readonly #publish: (records: readonly BundleRecord[]) => void;
+  #isWanted = false;
+  #usedAtMs = Number.NEGATIVE_INFINITY;
+  #batches = { incarnation: 0, count: 0, firstAtMs: 0 };
+
+  constructor(context: Context, publish: (records: readonly BundleRecord[]) => void) {
+    this.#context = context;
+    this.#publish = publish;
+  }
+
+  /** The number of batches of events in this incarnation. */
+  get batchCount(): number {
+    return this.#batches.incarnation === this.#context.incarnation ? this.#batches.count : 0;
+  }
+
+  request(): void {
+    this.#isWanted = true;
+    this.review();
+  }
+
+  /** Call this method when the timer `turn` is due, and when a bundle of this member is merged. */
+  review(): void {
+    const { origins, config, incarnation, programBudget, timers, nowMs } = this.#context;
+    const self = this.#isWanted ? origins.get(config.self) : undefined;
+    // The first bundle of an incarnation must bring the credential and the descriptor.
+    if (self?.incarnation !== incarnation) return;
+    const budgetWaitMs = self.account === null ? 0 : programBudget.waitMs(self.account, nowMs);
+    const waitMs = Math.max(budgetWaitMs, this.#usedAtMs + limits.minTurnIntervalMs - nowMs);
+    if (waitMs > 0) return timers.set('turn', nowMs + Math.min(maxWaitMs, Math.ceil(waitMs)));
+    this.#isWanted = false;
+    this.#context.emit({ type: 'turn-granted' });
+  }
+
+  publishValues(records: readonly BundleRecord[]): void {
+    this.#usedAtMs = this.#context.nowMs;
+    this.#publish(records);
+  }
+
+  publishEvents(events: readonly ProgramEvent[]): void {
+    const { incarnation, nowMs } = this.#context;
+    if (this.batchCount === 0) this.#batches = { incarnation, count: 0, firstAtMs: nowMs };
+    const header = { number: ++this.#batches.count, sinceFirstMs: Math.round(nowMs - this.#batches.firstAtMs) };
+    this.publishValues([{ kind: eventsKind, payload: encodeBatch(header, events) }]);
+  }
+}

@@ -1,0 +1,79 @@
+import { setImmediate } from 'node:timers/promises';
+import { encodeBatch } from '@starling/gossip';
+import { expect, it } from 'vitest';
+import type { Broadcast } from './api.js';
+import { EventListeners } from './event-listeners.js';
+
+function openListeners() {
+  const errors: string[] = [];
+  const listeners = new EventListeners(
+    (id) => ({ id, name: id, labels: {}, state: 'alive' }),
+    ({ message }) => errors.push(message),
+  );
+  const receive = (topic: string, byte: number, bytes = 1): Promise<void> => {
+    const batch = encodeBatch({ number: 1, sinceFirstMs: 0 }, [{ topic, value: new Uint8Array(bytes).fill(byte) }]);
+    listeners.onEvent({ type: 'events-received', origin: 'a', batch });
+    return setImmediate();
+  };
+  const follow = (topic: string, act: (event: Broadcast) => unknown = () => undefined) => {
+    const seen: (number | string | undefined)[] = [];
+    const end = listeners.add(
+      topic,
+      (event) => {
+        seen.push(event.value[0]);
+        return act(event);
+      },
+      ({ origin }) => seen.push(`gap of ${origin.name}`),
+    );
+    return { seen, end };
+  };
+  return { listeners, errors, receive, follow };
+}
+
+it('a listener gets the events of its topic and every gap in their order, until it is ended', async () => {
+  const { listeners, receive, follow } = openListeners();
+  const { seen, end } = follow('heat');
+  void receive('heat', 1);
+  void receive('wind', 2);
+  listeners.onEvent({ type: 'events-missed', origin: 'a' });
+  await receive('heat', 3);
+  listeners.onEvent({ type: 'events-received', origin: 'b', batch: Uint8Array.of(1, 0, 9) });
+  await setImmediate();
+  const last = receive('heat', 4);
+  end();
+  await last;
+  expect(seen).toEqual([1, 'gap of a', 3, 'gap of b']);
+});
+
+it('a slow listener gets what fits in its queue and then one gap, and delays no other listener', async () => {
+  const { receive, follow } = openListeners();
+  let release = (): void => undefined;
+  const blocked = new Promise<void>((resolve) => (release = resolve));
+  const slow = follow('heat', () => blocked);
+  const fast = follow('heat');
+  for (let index = 0; index < 2_000; index++) await receive('heat', 1, 8_192);
+  expect([slow.seen.length, fast.seen.length]).toEqual([1, 2_000]);
+  release();
+  await setImmediate();
+  await receive('heat', 2);
+  expect(slow.seen).toEqual([...Array.from({ length: 1 + 512 }, () => 1), 'gap of a', 2]);
+});
+
+it('a listener that throws, rejects or changes its value harms no other call', async () => {
+  const { errors, receive, follow } = openListeners();
+  const throwing = follow('heat', ({ value }) => {
+    throw new Error(`at ${value.fill(9)[0]}`);
+  });
+  const rejecting = follow('heat', () => Promise.reject(new Error('later')));
+  await Promise.all([receive('heat', 1), receive('heat', 2)]);
+  expect([throwing.seen, rejecting.seen]).toEqual([
+    [1, 2],
+    [1, 2],
+  ]);
+  expect(new Set(errors)).toEqual(new Set(['at 9', 'later'].map((text) => `A listener of "heat" has failed: ${text}`)));
+});
+
+it('onBroadcast names a missing onGap', () => {
+  const { listeners } = openListeners();
+  expect(() => listeners.add('heat', () => undefined, undefined as never)).toThrow('needs a third argument');
+});

@@ -1,0 +1,133 @@
+/**
+ * Passes the received events to the program's listeners. Each listener has a queue of its own, and gets the next event once its
+ * promise has settled. A full queue drops events and reports a gap, so a slow listener costs bounded memory and delays nobody.
+ */
+import { decodeEvents, type EngineEvent, type NodeId } from '@starling/gossip';
+import type { Broadcast, Gap, Member, Network } from './api.js';
+import { type ErrorListener, listenerError } from './error-listener.js';
+import { copyOf } from './followers.js';
+import { checkTopic } from './own-topics.js';
+
+type Listener = Parameters<Network['onBroadcast']>[1];
+type GapListener = Parameters<Network['onBroadcast']>[2];
+
+/** Limits of the events that wait for one listener. The count exceeds what one message of a peer can bring. */
+const maxQueued = { events: 50_000, bytes: 4_194_304 } as const;
+
+class ListenerQueue {
+  readonly topic: string;
+  readonly #listener: Listener;
+  readonly #onGap: GapListener;
+  readonly #onError: ErrorListener;
+  #waiting: (Broadcast | Gap)[] = [];
+  /** The origins whose last entry in `#waiting` is a gap. */
+  readonly #gaps = new Set<NodeId>();
+  #events = 0;
+  #bytes = 0;
+  #state: 'idle' | 'delivering' | 'ended' = 'idle';
+
+  constructor(topic: string, listener: Listener, onGap: GapListener, onError: ErrorListener) {
+    this.topic = topic;
+    this.#listener = listener;
+    this.#onGap = onGap;
+    this.#onError = onError;
+  }
+
+  addEvent(origin: Member, value: Uint8Array): void {
+    if (this.#events >= maxQueued.events || this.#bytes + value.length > maxQueued.bytes) return this.addGap(origin);
+    this.#events += 1;
+    this.#bytes += value.length;
+    this.#gaps.delete(origin.id);
+    // The listener gets a copy, because a changed byte would damage the signed bundle that this member relays.
+    this.#add({ origin, value: new Uint8Array(value) });
+  }
+
+  addGap(origin: Member): void {
+    if (this.#gaps.has(origin.id)) return;
+    this.#gaps.add(origin.id);
+    this.#add({ origin });
+  }
+
+  end(): void {
+    this.#state = 'ended';
+    this.#waiting = [];
+  }
+
+  #add(entry: Broadcast | Gap): void {
+    this.#waiting.push(entry);
+    if (this.#state !== 'idle') return;
+    this.#state = 'delivering';
+    // A listener runs outside the steps of the engine, so the listener may broadcast, stop or throw.
+    queueMicrotask(() => void this.#deliver());
+  }
+
+  async #deliver(): Promise<void> {
+    while (this.#waiting.length > 0) {
+      const entries = this.#waiting;
+      this.#waiting = [];
+      this.#gaps.clear();
+      entries.reverse();
+      for (let entry = entries.pop(); entry !== undefined && this.#state !== 'ended'; entry = entries.pop()) {
+        try {
+          const result = this.#call(entry);
+          if (typeof (result as PromiseLike<unknown> | undefined)?.then === 'function') await result;
+        } catch (error) {
+          this.#onError(listenerError(`"${this.topic}"`, error));
+        }
+      }
+    }
+    if (this.#state !== 'ended') this.#state = 'idle';
+  }
+
+  #call(entry: Broadcast | Gap): unknown {
+    const origin = copyOf(entry.origin);
+    if (!('value' in entry)) return this.#onGap({ origin });
+    this.#events -= 1;
+    this.#bytes -= entry.value.length;
+    return this.#listener({ origin, value: entry.value });
+  }
+}
+
+export class EventListeners {
+  readonly #memberOf: (id: NodeId) => Member;
+  readonly #onError: ErrorListener;
+  readonly #queues = new Set<ListenerQueue>();
+
+  constructor(memberOf: (id: NodeId) => Member, onError: ErrorListener) {
+    this.#memberOf = memberOf;
+    this.#onError = onError;
+  }
+
+  /** Returns the function that ends the calls. @throws TypeError or RangeError */
+  add(topic: string, listener: Listener, onGap: GapListener): () => void {
+    checkTopic(topic);
+    if (typeof listener !== 'function') throw new TypeError(`The listener of "${topic}" must be a function.`);
+    if (typeof onGap !== 'function')
+      throw new TypeError(
+        `onBroadcast of "${topic}" needs a third argument, the function that is called when events are lost.`,
+      );
+    const queue = new ListenerQueue(topic, listener, onGap, this.#onError);
+    this.#queues.add(queue);
+    return () => {
+      queue.end();
+      this.#queues.delete(queue);
+    };
+  }
+
+  clear(): void {
+    for (const queue of this.#queues) queue.end();
+    this.#queues.clear();
+  }
+
+  /** Call this method for every event of the engine. */
+  onEvent(event: EngineEvent): void {
+    if (this.#queues.size === 0 || (event.type !== 'events-received' && event.type !== 'events-missed')) return;
+    const origin = this.#memberOf(event.origin);
+    const events = event.type === 'events-received' ? decodeEvents(event.batch) : null;
+    for (const queue of this.#queues) {
+      // Nobody can tell the topics of missing events.
+      if (events === null) queue.addGap(origin);
+      else for (const { topic, value } of events) if (topic === queue.topic) queue.addEvent(origin, value);
+    }
+  }
+}

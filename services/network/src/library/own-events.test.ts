@@ -1,0 +1,60 @@
+import { encodeBatch, eventLimits, type Input, limits } from '@starling/gossip';
+import { expect, it } from 'vitest';
+import { VirtualTime } from '../../../telemetry/src/feature/virtual-time.fixture.js';
+import { OwnEvents } from './own-events.js';
+import { Sender } from './sender.js';
+
+function openEvents() {
+  const events = new OwnEvents();
+  const inputs: Input[] = [];
+  const sender = new Sender((input) => inputs.push(input), [events]);
+  const batches = () => inputs.flatMap((input) => (input.type === 'events-submitted' ? [input.events] : []));
+  const outcomes: string[] = [];
+  const add = (value: Uint8Array, topic = 'a') =>
+    void events.add(topic, value).then(
+      () => outcomes.push('accepted'),
+      ({ message }: Error) => outcomes.push(message),
+    );
+  return { events, sender, batches, add, outcomes, time: new VirtualTime() };
+}
+
+it('a burst shares one batch, and the events beyond that batch make their caller wait for a turn', async () => {
+  const { sender, batches, add, outcomes, time } = openEvents();
+  const buffer = Buffer.alloc(7_000);
+  for (const byte of [1, 2, 3]) add(buffer.fill(byte));
+  await time.advance(1);
+  expect(outcomes).toEqual(['accepted', 'accepted']);
+  sender.onTurn();
+  await time.advance(1);
+  expect(outcomes).toHaveLength(3);
+  sender.onTurn();
+  expect(batches().map((batch) => batch.map(({ value }) => value[0]))).toEqual([[1, 2], [3]]);
+});
+
+it('the largest batch fits in a bundle', () => {
+  const { sender, batches, add } = openEvents();
+  for (let index = 0; index < 200; index++) add(new Uint8Array(128), `ä${index}`);
+  sender.onTurn();
+  const payload = encodeBatch({ number: 2 ** 52, sinceFirstMs: 2 ** 52 }, batches()[0]!);
+  expect(payload.length).toBeGreaterThan(eventLimits.batchBytes - 200);
+  expect(payload.length + 160).toBeLessThan(limits.maxBundleBytes);
+});
+
+it.each([
+  [8_192, 127],
+  [0, 10_000],
+])('a program that does not await events of %i bytes is refused after %i events', (bytes, count) => {
+  const { events, add } = openEvents();
+  for (let index = 0; index < count; index++) add(new Uint8Array(bytes));
+  expect(() => events.add('a', new Uint8Array(bytes))).toThrow(`because ${count} events of`);
+});
+
+it('a stop without a turn sends every accepted event, and rejects the other events', async () => {
+  const { sender, batches, add, outcomes, time } = openEvents();
+  for (let index = 0; index < 3; index++) add(new Uint8Array(7_000));
+  const finished = sender.finish(time.scheduler);
+  await time.advance(2_000);
+  await finished;
+  expect(batches().map((batch) => batch.length)).toEqual([2]);
+  expect(outcomes).toEqual(['accepted', 'accepted', 'The network has stopped before this event could be sent.']);
+});
