@@ -8,7 +8,8 @@ const ratio = recapSteps.day.seconds / recapSteps.hour.seconds;
 
 /** One scheduled recap, and the increments until the next one. `atMs` counts from the recap. */
 export function historyCycle(metrics, nodeCount) {
-  const noise = ({ max }) => Array.from({ length: max }, Math.random);
+  // The values are steady. A value near zero would add a precise copy of its series, which is a record without `endMs`.
+  const noise = ({ max }) => Array.from({ length: max }, () => 0.5 + Math.random() / 2);
   const { hour, day } = recapSteps;
   const series = metrics.map((metric) => ({ metric, hour: noise(hour), day: noise(day), dayMaxima: noise(day) }));
   const startMs = Date.now();
