@@ -16,6 +16,7 @@ export const parts = [
   'cost',
   'join',
   'scale',
+  'doors',
   'starved',
   'gossipsub',
 ];

@@ -3,7 +3,7 @@
  * figures.
  * `--only quic,delivery` runs some parts, `--minutes 10` lengthens `idle`, `cost` and `month`, `--json FILE` writes the figures, and
  * `--quick` runs each part for a moment: it shows that the part works, and its figures mean nothing.
- * For `join` and `scale`, `--machines 10000` sets the size of the network, and `--program FILE` measures another bundle of the node.
+ * For `join`, `scale` and `doors`, `--machines 10000` sets the size of the network, and `--program FILE` measures another bundle of the node.
  * For `idle`, `series` and `big-host`, that bundle runs beside the present build. For `outage`, `--profiles DIR` saves CPU profiles.
  * Each part also runs on the last release, unless `--no-baseline` or `--quick` is given. Only a regression fails the run.
  */
@@ -33,7 +33,7 @@ for (const part of only) {
     const baseline = baselines.find(({ name }) => name === measured.name)?.value ?? measured.baseline;
     const figure = { part, ...measured, baseline };
     figures.push(figure);
-    process.stdout.write(`  ${describeFigure(figure)}\n`);
+    if (!figure.isUnlisted) process.stdout.write(`  ${describeFigure(figure)}\n`);
   }
 }
 const over = figures.filter(({ value, atMost }) => value > atMost).length;

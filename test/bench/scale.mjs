@@ -1,6 +1,6 @@
 /** What it costs one real node to be read during an incident in a large network, which `scale/feeder.mjs` plays. */
 import { recentSampleLimits } from '../../services/telemetry/dist/view/past/recent-samples.js';
-import { inPlayedNetwork, waitFor, waitForJoin } from './scale/network.mjs';
+import { inPlayedNetwork, waitForIncident, waitForJoin } from './scale/network.mjs';
 import { pathsToRead } from './scale/reads.mjs';
 
 const maxStallMs = 250;
@@ -40,16 +40,6 @@ async function measureReads(node, machines, paths, mayLackRoutes) {
     figures.push({ name, value: machines / listed, unit: 'x', atMost: 1, from: `${listed} of ${machines}` });
   }
   return figures;
-}
-
-/** Waits until the node blames one closed port for the failed units of all victims. Resolves with that cause. */
-function waitForIncident(node, victims) {
-  return waitFor(node, `it blamed one cause for ${victims} victims`, async () => {
-    // A busy node may not answer in time, and is then asked again.
-    const findings = JSON.parse(await node.get('/v1/findings'))?.findings ?? [];
-    const affected = findings.filter(({ cause, role }) => cause === 'unit-failed' && role === 'affected');
-    return affected.length >= victims ? findings.find(({ cause }) => cause === 'port-closed') : null;
-  });
 }
 
 /** The recent samples reach their limit only after 15 minutes, so it is added. Their references take an eighth more. */

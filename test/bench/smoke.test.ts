@@ -23,6 +23,16 @@ it('a figure that was measured beside the last release is worse at a tenth more'
   expect([1.09, 1.11, Number.NaN].map((value) => isRegression({ ...figure, value }))).toEqual([false, true, true]);
 });
 
+it('the part doors has a request for every route, arguments for every command, and a query for every page', () => {
+  const script = `
+    import { untimedCommands } from './test/bench/doors/commands.mjs';
+    import { untimedPages } from './test/bench/doors/pages.mjs';
+    import { untimedRoutes } from './test/bench/doors/routes.mjs';
+    console.log(JSON.stringify([...untimedRoutes(), ...untimedCommands(), ...untimedPages()]));`;
+  const run = spawnSync(process.execPath, ['--input-type=module', '--eval', script], { encoding: 'utf8' });
+  expect(run.stdout, run.stderr).toBe('[]\n');
+});
+
 it('every part of the benchmark finds all that it imports', () => {
   // Unlike vitest, Node.js refuses a module that imports a missing name.
   const script = parts.map((name, i) => `import { measure as part${i} } from './test/bench/${name}.mjs';`).join('\n');

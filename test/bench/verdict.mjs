@@ -9,6 +9,7 @@
  * @property {string} [from] What the figure was computed from.
  * @property {number} [baseline] The value of the last release in the same run.
  * @property {boolean} [isRequired] Whether a missed goal fails the run, whatever the last release did.
+ * @property {boolean} [isUnlisted] Whether only the file of `--json` has the figure.
  * @property {boolean} [isSideBySide] Whether the last release ran at the same time.
  */
 

@@ -15,9 +15,12 @@ import { issue, loadRulesOff, prepareNode, RealNode, stallSettings } from './rea
 
 const patienceMs = 600_000;
 
-/** Calls `use` once the feeder plays all other machines. Stops the feeder and the last started node afterwards. */
+/**
+ * Calls `use` once the feeder plays all other machines. Stops the feeder and the last started node afterwards.
+ * `nodeSettings` replace settings of the real node.
+ */
 export async function inPlayedNetwork(
-  { quick, machines: wanted, program = join(root, 'services/node/dist/bundle.js') },
+  { quick, machines: wanted, program = join(root, 'services/node/dist/bundle.js'), nodeSettings = {} },
   use,
 ) {
   const machines = quick ? 20 : wanted;
@@ -33,12 +36,14 @@ export async function inPlayedNetwork(
   try {
     await fromFeeder();
     const { settings, tls, ports, authority } = await prepare(folder, machines);
+    Object.assign(settings, nodeSettings);
     const startNode = (bundle = program) => (node = new RealNode({ program: bundle, settings, tls }));
     // The node runs alone first, since its records are the model of all others.
     const { id, bundles } = await ownRecord(startNode());
     await node.stop();
     const { storedBytes } = await askFeeder({ machines, ports, nodeId: id, bundles, authority });
-    return await use({ machines, storedBytes, dataDir: settings.STARLING_DATA_DIR, startNode, askFeeder });
+    const dataDir = settings.STARLING_DATA_DIR;
+    return await use({ machines, storedBytes, folder, settings, dataDir, startNode, askFeeder });
   } finally {
     await node?.stop();
     feeder.kill('SIGKILL');
@@ -94,5 +99,15 @@ export function waitForJoin(node, machines) {
     if (node.isCatchingUp) return null;
     const scraped = await node.scrape();
     return scraped('starling_members', 'alive') >= machines && !node.isCatchingUp ? scraped : null;
+  });
+}
+
+/** Waits until the node blames one closed port for the failed units of all victims. Resolves with that cause. */
+export function waitForIncident(node, victims) {
+  return waitFor(node, `it blamed one cause for ${victims} victims`, async () => {
+    // A busy node may not answer in time, and is then asked again.
+    const findings = JSON.parse(await node.get('/v1/findings'))?.findings ?? [];
+    const affected = findings.filter(({ cause, role }) => cause === 'unit-failed' && role === 'affected');
+    return affected.length >= victims ? findings.find(({ cause }) => cause === 'port-closed') : null;
   });
 }

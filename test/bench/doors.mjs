@@ -1,0 +1,119 @@
+/**
+ * Times every door of the product, which is every route, command and page, in a small and a large played network, and
+ * lists the slowest doors. The files in `doors/` derive the doors from the product's own tables.
+ */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { loadavg, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { OperatorFolder } from '../../services/cli/dist/hosts/operator-folder.js';
+import { cluster } from './bench-node.mjs';
+import { applyDoor, commandDoors } from './doors/commands.mjs';
+import { startGateway } from './doors/gateway.mjs';
+import { openPages } from './doors/pages.mjs';
+import { routeDoors } from './doors/routes.mjs';
+import { cpuMsOf } from './proc.mjs';
+import { policyText } from './scale/fleet-records.mjs';
+import { inPlayedNetwork, waitForIncident, waitForJoin } from './scale/network.mjs';
+
+const smallNetwork = 10;
+const listedCount = 10;
+const goalsMs = { time: 1_000, stall: 250 };
+
+/**
+ * @typedef {object} Door
+ * @property {string} name
+ * @property {() => Promise<{ clientCpuMs?: number } | void>} open Rejects if the door does not give its expected answer.
+ * @property {boolean} [awaitsMachines] Whether the door waits until its deadline, because played machines never answer.
+ */
+
+export async function measure(options) {
+  const figures = [];
+  for (const machines of options.quick ? [smallNetwork] : [smallNetwork, options.machines])
+    figures.push(...figuresOf(await inSite({ ...options, quick: false, machines }, timeDoors), machines));
+  return figures;
+}
+
+/** Calls `use` with a real node and its gateway, during an incident in a played network. */
+export async function inSite(options, use) {
+  const home = mkdtempSync(join(tmpdir(), 'starling-bench-'));
+  try {
+    const operator = new OperatorFolder(join(home, 'operator'));
+    await operator.create(cluster, ['127.0.0.1:9740']);
+    writeFileSync(join(home, 'policy.json'), policyText);
+    // Commands cannot change a policy that comes from a file.
+    const nodeSettings = { STARLING_POLICY: undefined, STARLING_OPERATOR_KEYS: operator.signer().id };
+    return await inPlayedNetwork({ ...options, nodeSettings }, async (network) => {
+      const { machines, folder, settings, startNode, askFeeder } = network;
+      const node = startNode();
+      await waitForJoin(node, machines);
+      await askFeeder('relay');
+      const cause = await waitForIncident(node, (await askFeeder('incident')).victims);
+      const gateway = await startGateway(folder, settings, node);
+      try {
+        return await use({ node, gateway, cause, settings, home, operatorDir: operator.path });
+      } finally {
+        await gateway.stop();
+      }
+    });
+  } finally {
+    rmSync(home, { recursive: true, force: true });
+  }
+}
+
+async function timeDoors(site) {
+  // The other doors read the checks of the policy.
+  const timings = [await timeDoor(applyDoor(site), site)];
+  const pages = await openPages(site);
+  try {
+    for (const door of pages.doors) {
+      timings.push(await timeDoor(door, site));
+      await pages.closeTab();
+    }
+  } finally {
+    await pages.close();
+  }
+  for (const door of [...(await routeDoors(site)), ...commandDoors(site)]) timings.push(await timeDoor(door, site));
+  return timings;
+}
+
+/** The CPU times of the node and of the gateway include their other work, such as gossip. */
+export async function timeDoor({ name, open, awaitsMachines = false }, { node, gateway }) {
+  await node.takeLongestTurnMs();
+  const before = { atMs: performance.now(), node: cpuMsOf(node.pid), gateway: cpuMsOf(gateway.pid) };
+  const { clientCpuMs = 0, error } = (await open().catch((cause) => ({ error: cause.message }))) ?? {};
+  const wallMs = performance.now() - before.atMs;
+  const cpuMs = {
+    node: cpuMsOf(node.pid) - before.node,
+    gateway: cpuMsOf(gateway.pid) - before.gateway,
+    client: clientCpuMs,
+  };
+  return { name, awaitsMachines, error, wallMs, cpuMs, stallMs: await node.takeLongestTurnMs(), load: loadavg()[0] };
+}
+
+function figuresOf(timings, machines) {
+  const timeOf = ({ name, error, wallMs, cpuMs, load }, atMost) => {
+    const parts = Object.entries(cpuMs).map(([part, ms]) => `${part} ${Math.round(ms)}`);
+    const from = error ?? `ms of CPU: ${parts.join(', ')}; load ${load.toFixed(1)}`;
+    return { name: `${name} among ${machines}`, value: error ? Infinity : wallMs, unit: 'ms', atMost, from };
+  };
+  const waiting = timings.filter(({ awaitsMachines }) => awaitsMachines);
+  const others = timings.filter(({ awaitsMachines }) => !awaitsMachines);
+  const stalls = timings.map(({ name, stallMs }) => ({
+    name: `longest stall from ${name} among ${machines}`,
+    value: stallMs,
+    unit: 'ms',
+    atMost: goalsMs.stall,
+  }));
+  return [
+    ...slowestFirst(others.map((timing) => timeOf(timing, goalsMs.time))),
+    ...waiting.map((timing) => timeOf({ ...timing, name: `${timing.name}, without answers,` }, Infinity)),
+    ...slowestFirst(stalls),
+  ];
+}
+
+/** Lists the slowest figures, and every figure beyond its goal. */
+function slowestFirst(figures) {
+  return figures
+    .toSorted((a, b) => b.value - a.value)
+    .map((figure, rank) => ({ ...figure, isUnlisted: rank >= listedCount && figure.value <= figure.atMost }));
+}
