@@ -25,6 +25,22 @@ it('draws one line for each metric, with gaps, and names its last and highest va
   expect(formatHistory({ ...answer, series: [] })).toBe('There is no history for this period yet.\n');
 });
 
+it('draws 4,000 machines on one scale', () => {
+  const means = (value: number): number[] => Array.from({ length: 288 }, () => value);
+  const series = Array.from({ length: 4_000 }, (_, i) => ({
+    node: String(i),
+    name: `node-${i}`,
+    metric: cpu.name,
+    means: means(i / 4_000),
+    maxima: means(1),
+  }));
+  const lines = formatHistory({ ...answer, series }).split('\n');
+  expect([lines[2], lines.at(-2)]).toEqual([
+    expect.stringContaining('▁'.repeat(60)),
+    expect.stringContaining('█'.repeat(60)),
+  ]);
+});
+
 it('narrows the charts to the width of the terminal', () => {
   expect(formatHistory(answer, 70).split('\n')[2]).toHaveLength(70);
 });

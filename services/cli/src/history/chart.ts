@@ -4,6 +4,11 @@ import { timeOf } from '../terminal.js';
 
 type Values = HistoryResponse['series'][number]['means'];
 
+interface Scale {
+  readonly low: number;
+  readonly range: number;
+}
+
 export interface Charts extends Pick<HistoryResponse, 'asOf' | 'from' | 'stepSeconds'> {
   readonly subject: string;
   readonly rows: readonly {
@@ -35,9 +40,9 @@ export function drawCharts(
   const titleColumns = highest(labelled.map(({ title }) => title.length));
   const freeColumns = terminalColumns - titleColumns - highest(labelled.map(({ summary }) => summary.length)) - 4;
   const columns = Math.max(chartColumns.min, Math.min(chartColumns.max, freeColumns));
-  const all = rows.flatMap(({ means }) => known(means));
+  const commonScale = hasOneScale ? scaleOf(rows.map(({ means }) => means)) : null;
   const lines = labelled.map(({ title, means, summary }) => {
-    const chart = chartOf(means, hasOneScale ? all : known(means), columns);
+    const chart = chartOf(means, commonScale ?? scaleOf([means]), columns);
     return `${title.padEnd(titleColumns)}  ${chart}  ${summary}\n`;
   });
   const endMs = Math.min(Date.parse(from) + 1_000 * stepSeconds * (rows[0]?.means.length ?? 0), Date.parse(asOf.time));
@@ -53,10 +58,14 @@ function highest(values: readonly number[]): number {
   return values.reduce((a, b) => Math.max(a, b), Number.NEGATIVE_INFINITY);
 }
 
-/** One line from 0, or the lowest value of `scale` if negative, to the highest; a space where nothing was measured. */
-function chartOf(means: Values, scale: readonly number[], columns: number): string {
-  const low = scale.reduce((a, b) => Math.min(a, b), 0);
-  const range = highest([...scale, low]) - low || 1;
+/** A scale begins at 0, or at the lowest value if that is negative, and ends at the highest value. */
+function scaleOf(lines: readonly Values[]): Scale {
+  const low = lines.reduce((lowest, line) => Math.min(lowest, ...known(line)), 0);
+  return { low, range: lines.reduce((high, line) => Math.max(high, highest(known(line))), low) - low || 1 };
+}
+
+/** Returns one line of bars, with a space where nothing was measured. */
+function chartOf(means: Values, { low, range }: Scale, columns: number): string {
   return Array.from({ length: columns }, (_, i) => {
     const start = Math.floor((i * means.length) / columns);
     const end = Math.max(start + 1, Math.floor(((i + 1) * means.length) / columns));
