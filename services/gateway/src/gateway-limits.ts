@@ -18,8 +18,11 @@ export const gatewayLimits = {
   /** Targets of the settings and of the targets file together. */
   maxTargets: schemas.gatewayStatus.properties.targets.maxItems,
   maxTargetsFileBytes: 65_536,
-  /** Connections per target for requests; streams have their own. */
-  maxTargetSockets: 16,
+  /** Requests to one target that are under way at once; streams have their own connections. See `ReaderPool`. */
+  maxTargetRequests: 64,
+  slowReaderGraceMs: 500,
+  /** Connections to one target that are kept open for later requests. */
+  maxIdleTargetSockets: 16,
   /**
    * Maximum number of streams to one target: one for all pages, one for pages that join, and as many that are closing.
    * Pages that selected the target and pages that show it by default have separate streams.

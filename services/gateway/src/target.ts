@@ -13,6 +13,7 @@ import {
   type UpstreamStatus,
 } from '@starling/contract';
 import { decodeCertificate, parseSpiffeId } from '@starling/gossip/format';
+import { ReaderPool } from '@starling/http';
 import { WebSocket } from 'ws';
 import { type Certificates, keyIdOf } from '@starling/runtime/certificates';
 import { gatewayLimits } from './gateway-limits.js';
@@ -37,6 +38,10 @@ export class Target {
   readonly #lookup: LookupFunction | undefined;
   readonly #revokedKeys: () => readonly string[];
   readonly #streams = new Set<WebSocket>();
+  readonly #pool = new ReaderPool({
+    places: gatewayLimits.maxTargetRequests,
+    graceMs: gatewayLimits.slowReaderGraceMs,
+  });
   #requestAgent: https.Agent;
   #streamAgent: https.Agent;
   #upstream: UpstreamStatus = { state: 'connecting', since: new Date().toISOString(), detail: null };
@@ -121,15 +126,22 @@ export class Target {
   }
 
   /** Sends a request without a body. Resolves when the headers of the response are here, rejects if the node is unreachable. */
-  request(
+  async request(
     pathAndQuery: string,
     method: 'GET' | 'POST' = 'GET',
     timeoutMs: number = gatewayLimits.answerTimeoutMs,
     headers: Headers = {},
     signal?: AbortSignal,
   ): Promise<IncomingMessage> {
-    return new Promise((resolve, reject) => {
-      const request = https.request(new URL(pathAndQuery, this.url), {
+    const url = new URL(pathAndQuery, this.url);
+    const place = await this.#pool.enter(AbortSignal.timeout(timeoutMs));
+    if (place === null) throw new Error('too many requests are waiting for it');
+    if (signal?.aborted === true || this.#isClosed) {
+      place.leave();
+      throw new Error('the request was given up');
+    }
+    return new Promise<IncomingMessage>((resolve, reject) => {
+      const request = https.request(url, {
         method,
         agent: this.#requestAgent,
         // Without a user agent, a node of 0.9.0 answers in its deprecated format.
@@ -140,6 +152,7 @@ export class Target {
           ...headers,
         },
       });
+      request.on('close', place.leave);
       signal?.addEventListener('abort', () => request.destroy(new Error('its machine accepts no connection')));
       const deadline = setTimeout(
         () => request.destroy(new Error(`no answer within ${(timeoutMs / 1_000).toFixed(1)} s`)),
@@ -156,6 +169,7 @@ export class Target {
           gatewayLimits.maxAnswerMs,
         );
         response.on('close', () => clearTimeout(end));
+        place.watch(response);
         resolve(response);
       });
       request.on('error', (error) => {
@@ -169,6 +183,10 @@ export class Target {
         reject(error);
       });
       request.end();
+    }).catch((error: unknown) => {
+      // A request with an invalid header throws at once, and has no event `close`.
+      place.leave();
+      throw error;
     });
   }
 
@@ -228,7 +246,12 @@ export class Target {
         nodeIdentityError(certificate, this.#cluster) ?? revocationError(certificate, this.#revokedKeys()),
     };
     return [
-      new https.Agent({ ...options, keepAlive: true, maxSockets: gatewayLimits.maxTargetSockets, scheduling: 'lifo' }),
+      new https.Agent({
+        ...options,
+        keepAlive: true,
+        maxFreeSockets: gatewayLimits.maxIdleTargetSockets,
+        scheduling: 'lifo',
+      }),
       new https.Agent({ ...options, maxSockets: gatewayLimits.maxTargetStreams }),
     ];
   }

@@ -47,9 +47,15 @@ describe('a server with too many connections', () => {
     expect(openOnes()).toEqual([0, 4, 5]);
   });
 
-  it('keeps admitted connections, up to their own limit', async () => {
+  it('closes the admitted connection with the oldest request, to admit another', async () => {
     for (let i = 0; i < 3; i++) await connect();
-    for (const socket of accepted.slice(0, 3)) connections.admit(socket);
+    for (const index of [0, 1, 0, 2]) connections.admit(accepted[index] as net.Socket);
+    expect(openOnes()).toEqual([0, 2]);
+  });
+
+  it('keeps streams, up to the limit of admitted connections', async () => {
+    for (let i = 0; i < 3; i++) await connect();
+    for (const socket of accepted.slice(0, 3)) connections.admit(socket, { isStream: true });
     expect(openOnes()).toEqual([0, 1]);
     for (let i = 0; i < 4; i++) await connect();
     expect(openOnes()).toEqual([0, 1, 4, 5, 6]);

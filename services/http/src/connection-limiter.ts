@@ -4,7 +4,10 @@ import { ipPrefixesOf, selectVictim } from '@starling/runtime/connections';
 export interface ConnectionLimits {
   /** Connections that are not admitted yet. Beyond this number, `selectVictim` chooses one to close. */
   readonly maxPending: number;
-  /** Admitted connections are never evicted. Beyond this number, a new one is closed instead of admitted. */
+  /**
+   * Beyond this number, the admitted connection with the oldest request is closed, which is idle or has the slowest reader.
+   * A stream is never closed for another connection.
+   */
   readonly maxAdmitted: number;
 }
 
@@ -23,6 +26,7 @@ export class ConnectionLimiter {
   /** Both by `connectionKey`, oldest first. */
   readonly #pending = new Map<string, PendingConnection>();
   readonly #admitted = new Map<string, Socket>();
+  readonly #streams = new WeakSet<Socket>();
   #closed = false;
 
   constructor(server: Server, limits: ConnectionLimits) {
@@ -30,14 +34,22 @@ export class ConnectionLimiter {
     server.on('connection', (socket: Socket) => this.#onConnection(socket));
   }
 
-  /** Protects a connection from eviction. `socket` may be the TLS socket on top of it. */
-  admit(socket: Socket): void {
+  /**
+   * Protects a connection from the eviction by pending connections. Call it again for each request. `socket` may be the TLS
+   * socket on top of the connection.
+   */
+  admit(socket: Socket, { isStream = false } = {}): void {
     const key = connectionKey(socket);
-    const pending = this.#pending.get(key)?.socket;
-    if (pending === undefined) return;
+    const connection = this.#pending.get(key)?.socket ?? this.#admitted.get(key);
+    if (connection === undefined) return;
     this.#pending.delete(key);
-    if (this.#admitted.size >= this.#limits.maxAdmitted) pending.destroy();
-    else this.#admitted.set(key, pending);
+    this.#admitted.delete(key);
+    this.#admitted.set(key, connection);
+    if (isStream) this.#streams.add(connection);
+    if (this.#admitted.size <= this.#limits.maxAdmitted) return;
+    const [victimKey, victim] = [...this.#admitted].find(([, one]) => !this.#streams.has(one)) ?? [key, connection];
+    this.#admitted.delete(victimKey);
+    victim.destroy();
   }
 
   closePending(): void {

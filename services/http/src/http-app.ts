@@ -147,14 +147,17 @@ export interface StreamRoute {
   readonly query?: object;
   /** Throws a ProblemError to refuse the request. */
   readonly validate?: (request: FastifyRequest) => void;
-  /** Whether to refuse another stream. */
-  readonly isFull?: () => boolean;
+  /** Returns false to refuse another stream. */
+  readonly makeRoom?: (request: FastifyRequest) => boolean;
   /** `resume` is the parameter of that name, `<session>:<sequence>`. */
   readonly accept: (socket: WebSocket, resume: string | null, request: FastifyRequest) => void;
 }
 
 /** Adds the WebSocket stream of the contract. The connection of a stream cannot be evicted. */
-export function addStreamRoute({ app, connections }: HttpApp, { query, validate, isFull, accept }: StreamRoute): void {
+export function addStreamRoute(
+  { app, connections }: HttpApp,
+  { query, validate, makeRoom, accept }: StreamRoute,
+): void {
   const resume = {
     type: 'string',
     pattern: '^[0-9a-f]{16}:[0-9]{1,15}$',
@@ -171,12 +174,12 @@ export function addStreamRoute({ app, connections }: HttpApp, { query, validate,
     preHandler: async (request) => {
       validate?.(request);
       if (!request.ws) throw new ProblemError('upgrade-required', 'Open this path as a WebSocket.');
-      if (isFull?.() === true)
+      if (makeRoom?.(request) === false)
         throw new ProblemError('too-many-streams', 'Close an unused page or stream, then try again.');
     },
     handler: () => Promise.resolve(),
     wsHandler: (socket, request) => {
-      connections.admit(request.raw.socket);
+      connections.admit(request.raw.socket, { isStream: true });
       accept(socket, (request.query as { readonly resume?: string }).resume ?? null, request);
     },
   });

@@ -6,6 +6,7 @@ export { schemaController } from './lazy-validation.js';
 export { listenOn } from './limited-server.js';
 export { type MetricsPort, openMetricsPort } from './metrics-port.js';
 export { addScrapedMetric, createRegistry, type ProcessMetricsSources } from './process-metrics.js';
+export { ReaderPool } from './reader-pool.js';
 export { readerHeader, readerKeyOf } from './reader.js';
 export type { WebSocket } from '@fastify/websocket';
 export type { Registry } from 'prom-client';

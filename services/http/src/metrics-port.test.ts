@@ -211,9 +211,20 @@ describe('a streamed exposition', () => {
     expect(new Set(turns).size).toBe(50);
   });
 
-  it('lets a second scrape wait for the first, but not beyond its own timeout', async () => {
+  it('is served beside any number of clients that do not read', async () => {
+    let isEndless = true;
+    const limits = { maxExpositions: 2, slowReaderGraceMs: 20, expositionDeadlineMs: 600_000 };
+    await open({ streamedExposition: { path: '/long', pieces: () => (isEndless ? endless() : [piece]) }, limits });
+    for (let count = 0; count < 3; count++) await unread();
+    isEndless = false;
+    expect(await ask('/long')).toMatchObject({ status: 200, text: piece });
+  });
+
+  it('lets a scrape wait for a place, but not beyond its own timeout', async () => {
     let scrapes = 0;
-    await open({ streamedExposition: { path: '/long', pieces: () => (scrapes++ === 0 ? endless() : [piece]) } });
+    const limits = { maxExpositions: 1, slowReaderGraceMs: 600_000 };
+    const pieces = (): Iterable<string> => (scrapes++ === 0 ? endless() : [piece]);
+    await open({ streamedExposition: { path: '/long', pieces }, limits });
     const client = await unread();
     const waiting = scrape();
     const headers = { 'x-prometheus-scrape-timeout-seconds': '0.1' };

@@ -10,6 +10,7 @@ import { chunksInSlices, type HostPort } from '@starling/runtime';
 import { ConnectionLimiter } from './connection-limiter.js';
 import { checkLoopbackHost, checkRepeatedHeaders } from './host-check.js';
 import { createLimitedServer, listenOn } from './limited-server.js';
+import { ReaderPool } from './reader-pool.js';
 
 export const metricsPortLimits = {
   maxBodyBytes: 1_024,
@@ -22,6 +23,9 @@ export const metricsPortLimits = {
   /** Deadline of a streamed exposition, if the scrape does not send its own. */
   expositionDeadlineMs: 10_000,
   maxExpositionDeadlineMs: 60_000,
+  /** Streamed expositions that are under way at once. See `ReaderPool`. */
+  maxExpositions: 8,
+  slowReaderGraceMs: 250,
   /** Characters of a streamed exposition that are produced before the event loop continues. */
   chunkLength: 16_384,
 } as const;
@@ -32,7 +36,7 @@ export interface MetricsPortOptions {
   readonly registry: { readonly contentType: string; metrics(): Promise<string> };
   /** Whether the process can serve requests. `reason` says why not or, for a ready process, what else is wrong with it. */
   readonly ready: () => { readonly ready: boolean; readonly reason: string };
-  /** A second exposition beside /metrics, produced in pieces because it may be large. Further scrapes wait for the one in progress. */
+  /** A second exposition beside /metrics, produced in pieces because it may be large. */
   readonly streamedExposition?: { readonly path: string; readonly pieces: (client: string) => Iterable<string> };
   /** Small responses, by path. */
   readonly pages?: Readonly<Record<string, Page>>;
@@ -154,20 +158,20 @@ function send(answer: Answer, request: IncomingMessage, response: ServerResponse
 }
 
 function streamedRoute(pieces: (client: string) => Iterable<string>, type: string, limits: Limits): Route {
-  /** Resolves when the scrape in progress ends. */
-  let active: Promise<void> | null = null;
+  const pool = new ReaderPool({ places: limits.maxExpositions, graceMs: limits.slowReaderGraceMs });
   return async (request) => {
     const scrapeTimeoutMs = Math.ceil(Number(request.headers['x-prometheus-scrape-timeout-seconds']) * 1_000);
     const deadlineMs =
       scrapeTimeoutMs > 0 ? Math.min(scrapeTimeoutMs, limits.maxExpositionDeadlineMs) : limits.expositionDeadlineMs;
     const deadline = AbortSignal.timeout(deadlineMs);
-    const timedOut = new Promise((resolve) => deadline.addEventListener('abort', resolve));
-    // Prometheus does not retry, so the scrape of a second replica waits.
-    while (active !== null && !deadline.aborted) await Promise.race([active, timedOut]);
-    if (deadline.aborted || request.socket.destroyed)
-      return { status: 503, headers: { 'retry-after': '1' }, body: 'Another scrape of this path is in progress\n' };
+    // Prometheus does not retry, so a scrape waits for a place.
+    const place = await pool.enter(deadline);
+    if (place === null || request.socket.destroyed) {
+      place?.leave();
+      return { status: 503, headers: { 'retry-after': '1' }, body: 'Too many scrapes of this path are in progress\n' };
+    }
     const body = Readable.from(chunksInSlices(pieces(request.socket.remoteAddress ?? ''), limits.chunkLength));
-    active = new Promise((resolve) => body.once('close', () => resolve(void (active = null))));
+    place.watch(body.once('close', place.leave));
     return { type, body: addAbortSignal(deadline, body) };
   };
 }

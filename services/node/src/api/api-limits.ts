@@ -13,6 +13,8 @@ export const apiLimits = {
   idleTimeoutMs: 120_000,
 
   maxStreams: 32,
+  /** A client that lags by this many frames may lose its stream to a new client. */
+  slowClientFrames: 4,
   /** Minimum time between two messages of a stream. */
   frameIntervalMs: 250,
   /** Without clients, changes are only recorded for clients that come back. */

@@ -61,6 +61,7 @@ export async function createApiServer(options: ApiOptions): Promise<ApiServer> {
   app.addHook('onRequest', (request, reply, done) => {
     if (clientsBeforeRenewal.has(request.raw.socket)) void reply.header('connection', 'close');
     const problem = certificates === null ? checkLoopbackHost(request.headers) : problemOf(request.raw.socket);
+    if (clients.has(request.raw.socket)) connections.admit(request.raw.socket);
     const bodyBytes = Number(request.headers['content-length'] ?? 0);
     if (problem !== null) done(problem);
     else if (bodyBytes > apiLimits.maxBodyBytes)

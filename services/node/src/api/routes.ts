@@ -35,14 +35,14 @@ export function addRoutes(httpApp: HttpApp, writes: Writes, audienceOf: (request
       if (route.method === 'POST')
         return writes.carryOut(operationId as WriteOperation, request, handler ?? rejectUnserved);
       if (route === apiRoutes.getSeries || route === apiRoutes.listSeries)
-        Object.assign(request, { reader: readerKeyOf(request) });
+        Object.assign(request, {
+          reader: readerKeyOf(request),
+          wantsEarlyAnswer: earlyAnswerHeader in request.headers,
+        });
       return (handler ?? rejectUnserved)(request);
     });
   addStreamRoute(httpApp, {
-    validate: (request) => {
-      if (audienceOf(request).streams().isFull)
-        throw new ProblemError('too-many-streams', 'Close an unused page or stream, then try again.');
-    },
+    makeRoom: (request) => audienceOf(request).streams().makeRoom(),
     query: queries.deprecated,
     accept: (socket, resume, request) => audienceOf(request).streams().accept(socket, resume),
   });

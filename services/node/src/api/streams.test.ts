@@ -306,8 +306,21 @@ describe('Streams', () => {
 
   it('is full at its limit, and has room again when a stream ends', () => {
     const sockets = Array.from({ length: apiLimits.maxStreams }, () => connect());
-    expect(streams.isFull).toBe(true);
+    expect(streams.makeRoom()).toBe(false);
     sockets[0]?.emit('close');
-    expect(streams.isFull).toBe(false);
+    expect(streams.makeRoom()).toBe(true);
+  });
+
+  it('makes room by disconnecting the client that lags most', () => {
+    const sockets = Array.from({ length: apiLimits.maxStreams }, () => connect());
+    for (const index of [7, 3]) {
+      Object.assign(sockets[index] ?? {}, { bufferedAmount: apiLimits.maxBufferedBytes + 1 });
+      for (let count = 0; count < apiLimits.slowClientFrames; count++) {
+        join(nodeId(10 * index + count));
+        frame();
+      }
+    }
+    expect(streams.makeRoom()).toBe(true);
+    expect(sockets.flatMap(({ terminated }, index) => (terminated ? index : []))).toEqual([7]);
   });
 });

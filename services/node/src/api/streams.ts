@@ -62,11 +62,17 @@ export class Streams {
     return this.#clients.size > 0 ? apiLimits.frameIntervalMs : apiLimits.idleFrameIntervalMs;
   }
 
-  get isFull(): boolean {
-    return this.#clients.size >= apiLimits.maxStreams;
+  /** Returns whether another stream fits. At the limit, the client that lags most is disconnected, if any client lags. */
+  makeRoom(): boolean {
+    if (this.#clients.size < apiLimits.maxStreams) return true;
+    const slowest = [...this.#clients].reduce((a, b) => (b.sequence < a.sequence ? b : a));
+    if (this.#journal.sequence - slowest.sequence < apiLimits.slowClientFrames) return false;
+    this.#clients.delete(slowest);
+    slowest.socket.terminate();
+    return true;
   }
 
-  /** `resume` is `<session>:<sequence>` of the last message that the client has. The caller checks `isFull` before. */
+  /** `resume` is `<session>:<sequence>` of the last message that the client has. The caller calls `makeRoom` before. */
   accept(socket: WebSocket, resume: string | null): void {
     if (this.#closed) return socket.close(webSocketCloseCodes.goingAway, 'the node is stopping');
     // The first message contains all changes so far, so the next frame must not repeat them.
