@@ -24,3 +24,9 @@ export const streamSecretLength = 32;
 
 /** Names a POST request, so that a repetition of the request has no second effect (draft-ietf-httpapi-idempotency-key-header). */
 export const idempotencyKeyHeader = 'idempotency-key';
+
+/**
+ * With this header, a request for series returns within half a second, and names the machines that may still answer as
+ * `pending`. The same request without the header then gets their answers. Unlike a parameter, a node of 0.9.0 ignores it.
+ */
+export const earlyAnswerHeader = 'starling-early-answer';

@@ -196,6 +196,8 @@ export type RouteHandlers = {
     readonly client?: ApiClient | undefined;
     /** The key of the client's quota. Present for a request that asks other machines. */
     readonly reader?: string | undefined;
+    /** See `earlyAnswerHeader`. */
+    readonly wantsEarlyAnswer?: boolean | undefined;
     /** Present for a POST request that names its sender. */
     readonly person?: Person | undefined;
     /**

@@ -45,6 +45,7 @@ export function includesTime({ from, to }: IncompleteSpan, atMs: number): boolea
 }
 
 const reasonTexts: ReadonlyMap<string, string> = new Map([
+  ['pending', 'waiting for an answer'],
   ['gone', 'not running'],
   ['old-release', 'keeps no series'],
   ['busy', 'too many questions; try again in a moment'],

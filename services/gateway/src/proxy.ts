@@ -3,6 +3,7 @@ import {
   type ApiRoute,
   apiRoutes,
   csvMediaType,
+  earlyAnswerHeader,
   formatPerson,
   healthCheckHeader,
   idempotencyKeyHeader,
@@ -49,6 +50,7 @@ export function addProxy(
       ...(person && { [personHeader]: formatPerson(person) }),
       ...(method === 'POST' && idempotencyHeaderOf(request)),
       ...(healthCheckHeader in request.headers && { [healthCheckHeader]: 'true' }),
+      ...(earlyAnswerHeader in request.headers && { [earlyAnswerHeader]: 'true' }),
     };
     if (selected !== null) return send(selected, path, method, reply, headers);
     if (method === 'POST') {

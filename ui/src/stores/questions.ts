@@ -34,7 +34,8 @@ export interface QuestionOptions<Answer> {
   readonly count: () => number;
   readonly isOnScreen: () => boolean;
   readonly intervalMs: (answer: Answer) => number;
-  readonly request: () => Promise<Answer>;
+  /** `showEarly` shows a part of the answer meanwhile. It is undefined while an earlier answer is shown. */
+  readonly request: (showEarly?: (answer: Answer) => void) => Promise<Answer>;
 }
 
 export function useQuestions<Answer>(options: QuestionOptions<Answer>): Poll<Answer> {
@@ -52,7 +53,10 @@ export function useQuestions<Answer>(options: QuestionOptions<Answer>): Poll<Ans
     dueAtMs = Number.POSITIVE_INFINITY;
     let pauseMs = retryMs;
     try {
-      const received = await request();
+      const showEarly = (early: Answer): void => {
+        if (own === run) answer.value = early;
+      };
+      const received = await request(answer.value === null ? showEarly : undefined);
       if (own !== run) return;
       answer.value = received;
       error.value = null;

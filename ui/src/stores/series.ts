@@ -1,7 +1,7 @@
 /** The series that the machines keep, and the list of their metrics. */
-import type { SeriesListResponse } from '@starling/contract';
+import type { SeriesListResponse, SeriesResponse } from '@starling/contract';
 import { GatewayApiError } from '../api/rest.js';
-import { fetchSeries, fetchSeriesList } from '../api/series.js';
+import { awaitsMachines, fetchSeries, fetchSeriesList } from '../api/series.js';
 import { type DatedSeries, datedSeries } from '../domain/series-plot.js';
 import type { SeriesQuestion } from '../domain/series-question.js';
 import { pageTimeMs } from './clock.js';
@@ -36,15 +36,23 @@ export function useSeries({ questions, window, limit, isOnScreen }: SeriesOption
       if (answers.length === 0 || (endMs !== null && !mayImprove)) return intervalsMs.complete;
       return Math.min(intervalsMs.max, Math.max(intervalsMs.min, spanMs / 180));
     },
-    request: async () => {
+    request: async (showEarly) => {
       const [startAgeMs, endAgeMs] = agesOf(window());
       if (startAgeMs <= endAgeMs) throw new GatewayApiError('The machines keep their values for a year.');
       const ago = (ageMs: number): string => `${Math.round(ageMs / 1_000)}s`;
       const fields = { from: ago(startAgeMs), to: ago(endAgeMs), limit: String(limit()) };
       const askedAtMs = pageTimeMs();
       const period = { fromMs: askedAtMs - startAgeMs, toMs: askedAtMs - endAgeMs };
-      const answers = questions().map(async (question) => {
-        let response = await fetchSeries(page.from, { ...question, ...fields });
+      const asked = questions();
+      const newest: (DatedSeries | undefined)[] = asked.map(() => undefined);
+      const answers = asked.map(async (question, index) => {
+        const note = (response: SeriesResponse): void => {
+          newest[index] = datedSeries(response, period, pageTimeMs());
+          if (newest.every((series) => series !== undefined) && newest.some(({ response }) => awaitsMachines(response)))
+            showEarly?.([...newest]);
+        };
+        let response = await fetchSeries(page.from, { ...question, ...fields }, showEarly && note);
+        if (response !== null) note(response);
         // A rest of one series takes the room of a line, so that series gets its name.
         if (response?.rest?.series === 1 && limit() < maxLines)
           response = await fetchSeries(page.from, { ...question, ...fields, limit: String(limit() + 1) });
@@ -61,12 +69,15 @@ export function useMetricList(
   filter: () => string = () => '',
 ): Poll<Pick<SeriesListResponse, 'metrics' | 'hasMore'>> {
   const page = usePage();
-  return useQuestions({
+  return useQuestions<Pick<SeriesListResponse, 'metrics' | 'hasMore'>>({
     wanted: () => JSON.stringify([search(), filter()]),
     count: () => Number(search() !== null),
     isOnScreen: () => true,
     intervalMs: ({ metrics }) => (metrics.length === 0 ? intervalsMs.min : intervalsMs.max),
-    request: async () =>
-      (await fetchSeriesList(page.from, search() ?? '', filter())) ?? { metrics: [], hasMore: false },
+    request: async (showEarly) =>
+      (await fetchSeriesList(page.from, { search: search() ?? '', filter: filter() }, showEarly)) ?? {
+        metrics: [],
+        hasMore: false,
+      },
   });
 }

@@ -3,6 +3,7 @@ import {
   type ApiRoute,
   apiRoutes,
   csvMediaType,
+  earlyAnswerHeader,
   paths,
   ProblemError,
   queries,

@@ -5,7 +5,7 @@ import { Asker } from './asker.js';
 import { encodeRefusal } from './payloads.js';
 import { readListQuery } from './request.js';
 
-it('a question that still waits for its turn at the deadline has no answers', async () => {
+it('a question that still waits for its turn at the deadline has only pending machines', async () => {
   const time = new VirtualTime();
   const asker = new Asker({
     self: 'a',
@@ -14,14 +14,48 @@ it('a question that still waits for its turn at the deadline has no answers', as
     questions: { ask: () => undefined, answer: () => undefined },
     ownAnswers: { answer: async () => new Uint8Array(0) },
   });
-  let answered: number | undefined;
+  let answered: unknown[] | undefined;
   void asker
     .ask(['b'], readListQuery({}, 1), { timeoutMs: 1_400, deadlineMs: 300 })
-    .then(({ size }) => (answered = size));
+    .then((replies) => (answered = [...replies]));
   await time.advance(200);
   expect(answered).toBeUndefined();
   await time.advance(200);
-  expect(answered).toBe(0);
+  expect(answered).toEqual([['b', 'pending']]);
+});
+
+it('a deadline returns the answers that have arrived, and the repeated question adds the later answers', async () => {
+  const time = new VirtualTime();
+  const answer = Uint8Array.of(1);
+  let sentQuestions = 0;
+  const asker: Asker = new Asker({
+    self: 'a',
+    clock: time,
+    scheduler: time.scheduler,
+    questions: {
+      ask: ({ ticket, timeoutMs }) => {
+        sentQuestions += 1;
+        for (const [origin, delayMs] of Object.entries({ quick: 100, late: 1_000 }))
+          time.scheduler.after(delayMs, () =>
+            asker.onEvent({ type: 'answer-received', ticket, origin, payload: answer }),
+          );
+        time.scheduler.after(timeoutMs, () => asker.onEvent({ type: 'question-ended', ticket, wasSent: true }));
+      },
+      answer: () => undefined,
+    },
+    ownAnswers: { answer: async () => answer },
+  });
+  const ask = async (deadlineMs?: number): Promise<object> =>
+    Object.fromEntries(
+      await asker.ask(['a', 'quick', 'late', 'mute'], readListQuery({}, 4), { timeoutMs: 2_800, deadlineMs }),
+    );
+  const early = ask(400);
+  await time.advance(400);
+  expect(await early).toEqual({ a: answer, quick: answer, late: 'pending', mute: 'pending' });
+  const whole = ask();
+  await time.advance(2_400);
+  expect(await whole).toEqual({ a: answer, quick: answer, late: answer });
+  expect(sentQuestions).toBe(1);
 });
 
 it.each([

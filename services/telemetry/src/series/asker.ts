@@ -9,6 +9,21 @@ import { ReaderTurns } from './reader-turns.js';
 /** The payload of each machine that has answered in time. */
 export type Payloads = Map<NodeId, Uint8Array>;
 
+/** A machine is `pending` if the caller's deadline has come before the end of the question. */
+export type Replies = ReadonlyMap<NodeId, Uint8Array | 'pending'>;
+
+interface Round {
+  readonly nodes: readonly NodeId[];
+  readonly payload: Uint8Array;
+  readonly arrived: Payloads;
+}
+
+interface Collection {
+  /** Grows while the answers arrive. */
+  readonly arrived: Payloads;
+  readonly ended: Promise<Payloads>;
+}
+
 export interface AskerOptions extends Needs<'clock' | 'questions' | 'scheduler'> {
   readonly self: NodeId;
   readonly ownAnswers: Pick<OwnAnswers, 'answer'>;
@@ -17,8 +32,8 @@ export interface AskerOptions extends Needs<'clock' | 'questions' | 'scheduler'>
 export interface AskOptions {
   /** The time for the answers. A wait for the node's quota comes on top. */
   readonly timeoutMs: number;
-  /** The time after which all machines count as silent, including all waits. */
-  readonly deadlineMs?: number;
+  /** The time after which the caller takes the answers that have arrived, including all waits. The question goes on. */
+  readonly deadlineMs?: number | undefined;
   /** The client whose quota the question uses. */
   readonly reader?: string | undefined;
 }
@@ -32,7 +47,7 @@ const maxShared = 32;
 export class Asker {
   readonly #options: AskerOptions;
   readonly #open = new Map<number, { readonly payloads: Payloads; readonly onEnded: (wasSent: boolean) => void }>();
-  readonly #shared = new Map<string, Promise<Payloads>>();
+  readonly #shared = new Map<string, Collection>();
   readonly #turns = new ReaderTurns();
   #lastTicket = 0;
 
@@ -40,31 +55,31 @@ export class Asker {
     this.#options = options;
   }
 
-  async ask(
-    nodes: readonly NodeId[],
-    question: SeriesQuestion,
-    options: AskOptions,
-  ): Promise<ReadonlyMap<NodeId, Uint8Array>> {
+  async ask(nodes: readonly NodeId[], question: SeriesQuestion, options: AskOptions): Promise<Replies> {
     const { deadlineMs } = options;
-    const payloads = this.#askOnce(nodes, question, options);
-    if (deadlineMs === undefined) return payloads;
-    return (await withDeadline(this.#options.scheduler, deadlineMs, payloads)) ?? new Map();
+    const { arrived, ended } = this.#askOnce(nodes, question, options);
+    const all = await (deadlineMs === undefined ? ended : withDeadline(this.#options.scheduler, deadlineMs, ended));
+    return all ?? new Map(nodes.map((id) => [id, arrived.get(id) ?? 'pending']));
   }
 
-  #askOnce(nodes: readonly NodeId[], question: SeriesQuestion, options: AskOptions): Promise<Payloads> {
+  #askOnce(nodes: readonly NodeId[], question: SeriesQuestion, options: AskOptions): Collection {
     const key = JSON.stringify([nodes, question]);
     const shared = this.#shared.get(key);
     if (shared !== undefined) return shared;
     const { reader } = options;
     const isLocal = nodes.every((id) => id === this.#options.self);
     const waitMs = reader === undefined || isLocal ? 0 : this.#turns.take(reader, this.#nowMs);
-    if (waitMs === null) return Promise.resolve(busyAnswersOf(nodes));
-    const payloads = this.#collectAfter(waitMs, nodes, encodeQuestion(question), options);
+    const arrived: Payloads = new Map();
+    if (waitMs === null) return { arrived, ended: Promise.resolve(busyAnswersOf(nodes)) };
+    const collection = {
+      arrived,
+      ended: this.#collectAfter(waitMs, { nodes, payload: encodeQuestion(question), arrived }, options),
+    };
     if (this.#shared.size < maxShared) {
-      this.#shared.set(key, payloads);
+      this.#shared.set(key, collection);
       this.#options.scheduler.after(shareMs, () => this.#shared.delete(key));
     }
-    return payloads;
+    return collection;
   }
 
   onEvent(event: EngineEvent): void {
@@ -76,15 +91,10 @@ export class Asker {
     return this.#options.clock.now().monotonicMs;
   }
 
-  async #collectAfter(
-    waitMs: number,
-    nodes: readonly NodeId[],
-    payload: Uint8Array,
-    { reader, timeoutMs }: AskOptions,
-  ): Promise<Payloads> {
+  async #collectAfter(waitMs: number, round: Round, { reader, timeoutMs }: AskOptions): Promise<Payloads> {
     const { self, scheduler } = this.#options;
     if (waitMs > 0) await new Promise<void>((resolve) => scheduler.after(waitMs, resolve));
-    const payloads = await this.#collect(nodes, payload, Math.max(minTimeoutMs, timeoutMs - waitMs));
+    const payloads = await this.#collect(round, Math.max(minTimeoutMs, timeoutMs - waitMs));
     // Only this node's own answer counts, so that no other member can pause the readers.
     const own = payloads.get(self);
     if (reader !== undefined && own !== undefined && equalBytes(own, encodeRefusal('busy')))
@@ -92,14 +102,18 @@ export class Asker {
     return payloads;
   }
 
-  async #collect(nodes: readonly NodeId[], payload: Uint8Array, timeoutMs: number): Promise<Payloads> {
+  async #collect({ nodes, payload, arrived }: Round, timeoutMs: number): Promise<Payloads> {
     const { self, ownAnswers } = this.#options;
     const others = nodes.filter((id) => id !== self);
-    const [payloads, own] = await Promise.all([
-      others.length === 0 ? new Map<NodeId, Uint8Array>() : this.#askOthers(others, payload, timeoutMs),
-      others.length === nodes.length ? null : this.#within(timeoutMs, ownAnswers.answer(self, payload)),
+    const askSelf = async (): Promise<void> => {
+      const own = await this.#within(timeoutMs, ownAnswers.answer(self, payload));
+      if (own !== null) arrived.set(self, own);
+    };
+    await Promise.all([
+      others.length > 0 && this.#askOthers({ nodes: others, payload, arrived }, timeoutMs),
+      others.length < nodes.length && askSelf(),
     ]);
-    return own === null ? payloads : payloads.set(self, own);
+    return arrived;
   }
 
   /** A stalled disk of this machine must not hold up the answers of the other machines. */
@@ -110,15 +124,15 @@ export class Asker {
     });
   }
 
-  #askOthers(nodes: readonly NodeId[], payload: Uint8Array, timeoutMs: number): Promise<Payloads> {
+  #askOthers({ nodes, payload, arrived }: Round, timeoutMs: number): Promise<void> {
     const ticket = ++this.#lastTicket;
     return new Promise((resolve) => {
-      const payloads: Payloads = new Map();
       const onEnded = (wasSent: boolean): void => {
         this.#open.delete(ticket);
-        resolve(wasSent ? payloads : busyAnswersOf(nodes));
+        if (!wasSent) for (const [id, refusal] of busyAnswersOf(nodes)) arrived.set(id, refusal);
+        resolve();
       };
-      this.#open.set(ticket, { payloads, onEnded });
+      this.#open.set(ticket, { payloads: arrived, onEnded });
       this.#options.questions.ask({ ticket, nodes, payload, timeoutMs });
     });
   }

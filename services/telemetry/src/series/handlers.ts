@@ -12,7 +12,7 @@ import { isProgram, limits, type NodeId, protocolCapabilities } from '@starling/
 import { forEachInSlices } from '@starling/runtime';
 import type { FeatureContext } from '../feature/feature.js';
 import type { Needs } from '../feature/needs.js';
-import type { Asker, AskOptions } from './asker.js';
+import type { Asker, AskOptions, Replies } from './asker.js';
 import { type Audience, audienceOf } from './audience.js';
 import { incompleteSpansOf, type Lack, lackOfSteps } from './incomplete.js';
 import { commonestUnit, hashOfName, largestFirst, LineTotals, restOf } from './lines.js';
@@ -42,6 +42,8 @@ export interface HandlerOptions extends HistorySources, Needs<'nodesWithout'> {
 
 /** Both rounds, with their waits for a turn, stay below the five seconds for which a gateway waits. */
 const timeoutsMs = { first: 2_800, second: 1_400, both: 4_600 } as const;
+/** The waits for an early answer. The page "Metrics" asks for the list and then for a chart, and draws within a second. */
+const earlyDeadlinesMs = { list: 200, chart: 400 } as const;
 
 /** Tells the line of a program from the line of a machine, whose key is an id. */
 const programKeyPrefix = 'program ';
@@ -56,34 +58,36 @@ export function seriesHandlers(options: HandlerOptions): Pick<RouteHandlers, 'li
   const audienceFor = (names: string | undefined): Audience =>
     audienceOf(network.statuses(), names, self, nodesWithout(protocolCapabilities.asks));
   return {
-    listSeries: async ({ query: given, reader }) => {
+    listSeries: async ({ query: given, reader, wantsEarlyAnswer }) => {
+      const deadlineMs = wantsEarlyAnswer === true ? earlyDeadlinesMs.list : undefined;
       const query = withProgramFilter(given, network.statuses());
       const audience = audienceFor(query.node);
       const question = readListQuery(query, audience.asked.length);
       const collected = collect(
         audience,
-        await asker.ask(audience.asked, question, { reader, timeoutMs: timeoutsMs.first }),
+        await asker.ask(audience.asked, question, { reader, timeoutMs: timeoutsMs.first, deadlineMs }),
         decodeListAnswer,
       );
       const machines = machinesOf(audience, collected, new Set());
       return { asOf: network.asOf(), ...mergeListings([...collected.answers.values()]), machines };
     },
-    getSeries: async ({ query: given, reader }) => {
+    getSeries: async ({ query: given, reader, wantsEarlyAnswer }) => {
+      const deadlineMs = wantsEarlyAnswer === true ? earlyDeadlinesMs.chart : undefined;
       const query = withProgramFilter(given, network.statuses());
-      return chartOf(options, audienceFor(query.node), query, reader);
+      return chartOf(options, audienceFor(query.node), query, { reader, deadlineMs });
     },
   };
 }
 
 function collect<Answer extends object>(
   { asked, unable }: Pick<Audience, 'asked' | 'unable'>,
-  payloads: ReadonlyMap<NodeId, Uint8Array>,
+  payloads: Replies,
   decode: (payload: Uint8Array) => Answer | Refusal | null,
 ): Collected<Answer> {
   const collected: Collected<Answer> = { answers: new Map(), missing: [...unable] };
   for (const id of asked) {
     const payload = payloads.get(id);
-    const answer = (payload && decode(payload)) ?? 'silent';
+    const answer = (payload instanceof Uint8Array ? decode(payload) : payload) ?? 'silent';
     if (typeof answer === 'string') collected.missing.push({ id, reason: answer });
     else collected.answers.set(id, answer);
   }
@@ -111,7 +115,7 @@ async function chartOf(
   options: HandlerOptions,
   audience: Audience,
   query: ValuesQuery,
-  reader: string | undefined,
+  { reader, deadlineMs }: Pick<AskOptions, 'reader' | 'deadlineMs'>,
 ): Promise<SeriesResponse> {
   const { clock, network, asker } = options;
   const { by = 'machine' } = query;
@@ -123,7 +127,7 @@ async function chartOf(
   const { question, limit } = readValuesQuery(asked, audience.asked.length, nowMs);
   const unable = audience.unable.filter(({ id }) => audience.goneSinceMs(id) > question.range.fromMs);
   const endsAtMs = clock.now().monotonicMs + timeoutsMs.both;
-  const payloads = await asker.ask(audience.asked, question, { reader, timeoutMs: timeoutsMs.first });
+  const payloads = await asker.ask(audience.asked, question, { reader, timeoutMs: timeoutsMs.first, deadlineMs });
   const collected = collect({ asked: audience.asked, unable }, payloads, (payload) =>
     decodeValuesAnswer(payload, question),
   );
@@ -154,12 +158,11 @@ async function chartOf(
   const chosen = firstRanking.slice(0, limit).map(({ name }) => name);
   const leftMs = Math.max(0, endsAtMs - clock.now().monotonicMs);
   const secondRound = { reader, timeoutMs: timeoutsMs.second, deadlineMs: leftMs };
-  // A line of one series has all its values from one machine, so no part of it can hide elsewhere.
   const second = await askForHiddenLines(
     asker,
     answers,
     question,
-    by === eachSeries || by === 'machine' ? [] : chosen,
+    needsSecondRound(by, collected) ? chosen : [],
     secondRound,
   );
   for (const [id, answer] of second.answers) answers.set(id, answer);
@@ -191,6 +194,13 @@ async function chartOf(
     machines: machinesOf(audience, collected, filledIn),
     incomplete: incompleteSpansOf(lacks, drawn, question.range),
   };
+}
+
+function needsSecondRound(by: string, { missing }: Collected<unknown>): boolean {
+  // A line of one series has all its values from one machine, so no part of it can hide elsewhere.
+  if (by === eachSeries || by === 'machine') return false;
+  // Pending answers may change the chosen lines, so only the repeated request makes the second round.
+  return missing.every(({ reason }) => reason !== 'pending');
 }
 
 /** Lines with the same key add up. */
