@@ -11,6 +11,7 @@ export * from './facts.js';
 export * from './finding-text.js';
 export * from './statement.js';
 export * from './change-text.js';
+export * from './check-text.js';
 export * from './label-filter.js';
 export * from './leads.js';
 export { learningSeconds } from './learning.js';

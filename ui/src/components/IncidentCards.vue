@@ -12,7 +12,7 @@ import {
   victimsBeyondTitle,
 } from '@starling/contract';
 import { type AttentionItem, ownCheckNotesOf, victimRowsOf } from '../domain/attention.js';
-import type { Graph } from '../domain/service-graph.js';
+import type { Graph } from '@starling/monitor/core/causes/service-graph';
 import { formatCount, formatSince } from '../domain/format.js';
 import { incidentIdOfFinding } from '../domain/logged-incidents.js';
 import { nameOf } from '../domain/network-view.js';

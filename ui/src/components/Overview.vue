@@ -7,7 +7,7 @@ import { hasWords } from '../domain/incident-text.js';
 import { graphOfNamespace, isCheckOfNamespace } from '../domain/namespace-view.js';
 import { nameOf } from '../domain/network-view.js';
 import { labelOf } from '../domain/node-groups.js';
-import { ServiceGraph } from '../domain/service-graph.js';
+import { ServiceGraph } from '@starling/monitor/core/causes/service-graph';
 import { pageOfRow, type ServiceRow } from '../domain/service-rows.js';
 import { maxOverviewNodes } from '../domain/vitals.js';
 import { emptyGraph } from '../stores/graph.js';

@@ -3,7 +3,7 @@ import { type Change, printable, type SeriesResponse } from '@starling/contract'
 import { parseSubject, subjectId } from '@starling/monitor/core/causes/subject';
 import type { PlotTick } from './chart-content.js';
 import { type SeriesQuestion, valuesInFilter } from './series-question.js';
-import { serviceNameOf } from './service-graph.js';
+import { serviceNameOf } from '@starling/monitor/core/causes/service-graph';
 
 export function describeChange({ name, text }: Change, isSingleMachine: boolean): string {
   return printable(name === '' || isSingleMachine ? text : `${name}: ${text}`);

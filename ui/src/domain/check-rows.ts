@@ -1,5 +1,5 @@
 /** The words and the strips of checks. */
-import { type CheckInfo, type ChecksResponse, dayMs, declarerOf, type Finding } from '@starling/contract';
+import { type CheckInfo, type ChecksResponse, dayMs, declarerOf } from '@starling/contract';
 import { formatSince } from './format.js';
 
 /** What each digit of a strip stands for. */
@@ -10,13 +10,6 @@ export interface StripRun {
   readonly start: number;
   readonly length: number;
   readonly result: (typeof slotResults)[number];
-}
-
-/** Whether a finding is about this check. */
-export function isCheckOf({ name, cause, kubernetesCluster }: CheckInfo, finding: Finding): boolean {
-  return cause === undefined
-    ? finding.evidence['check'] === name
-    : finding.cause === cause && finding.kubernetesCluster === kubernetesCluster;
 }
 
 type Site = Pick<CheckInfo, 'name' | 'entrance'>;
@@ -55,10 +48,6 @@ export function describeStrip(
   );
   if (failures.length > 0) return `Failures between ${failures.join(', between ')}`;
   return strip.includes('1') ? `No failure since ${timeOf(strip.indexOf('1'))}` : 'No result yet';
-}
-
-export function durationText(seconds: number): string {
-  return seconds < 1 ? `${Math.round(seconds * 1_000)} ms` : `${seconds.toFixed(1)} s`;
 }
 
 export function certificateText({ notAfter }: NonNullable<CheckInfo['certificate']>, nowMs: number): string {

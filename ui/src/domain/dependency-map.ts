@@ -5,7 +5,7 @@
 import { compareNames, factsOf, type Finding, groupBy, groupByIncident, isOnlyLead } from '@starling/contract';
 import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
 import { parseSubject } from '@starling/monitor/core/causes/subject';
-import type { Edge, ServiceGraph } from './service-graph.js';
+import type { Edge, ServiceGraph } from '@starling/monitor/core/causes/service-graph';
 
 export type Mark = 'cause' | 'affected' | null;
 

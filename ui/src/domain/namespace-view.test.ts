@@ -1,6 +1,6 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import type { Graph } from './service-graph.js';
+import type { Graph } from '@starling/monitor/core/causes/service-graph';
 import { graphOfNamespace } from './namespace-view.js';
 
 const arrows = [

@@ -1,6 +1,6 @@
 /** Narrows the graph and the checks to one Kubernetes namespace. */
 import { type CheckInfo, declarerOf, type Finding } from '@starling/contract';
-import type { Graph } from './service-graph.js';
+import type { Graph } from '@starling/monitor/core/causes/service-graph';
 
 /** Returns the `namespace/name` of a workload or a Service, given the id of its subject. */
 const objectOf = (id: string): string | undefined => /^(?:workload|service)\/\/(.+)$/.exec(id)?.[1];

@@ -1,7 +1,7 @@
 import { type HostServicesResponse, inState } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { findingOf, graphOf } from './service-graph.fixture.js';
-import { ServiceGraph } from './service-graph.js';
+import { findingOf, graphOf } from '@starling/monitor/core/causes/service-graph.fixture';
+import { ServiceGraph } from '@starling/monitor/core/causes/service-graph';
 import { serviceRowsOf, type ServiceSources } from './service-rows.js';
 
 const nowMs = Date.UTC(2027, 0, 10, 12, 10);

@@ -4,9 +4,11 @@ import {
   compareNames,
   decodeUnit,
   describePredicate,
+  durationText,
   type Finding,
   groupBy,
   type HostServicesResponse,
+  isCheckOf,
   type ListedWorkload,
   minuteMs,
   printable,
@@ -15,11 +17,10 @@ import {
 import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
 import { parseSubject, subjectId } from '@starling/monitor/core/causes/subject';
 import { serviceOfRule } from '@starling/monitor/past/common/selected-series';
-import { durationText, isCheckOf } from './check-rows.js';
 import { formatQuantity, formatSince } from './format.js';
 import type { DatedIncident } from './logged-incidents.js';
 import type { NodeState } from './node-state.js';
-import { type ServiceGraph, serviceNameOf } from './service-graph.js';
+import { type ServiceGraph, serviceNameOf } from '@starling/monitor/core/causes/service-graph';
 import type { Severity } from './timeline.js';
 
 export const stripMinutes = 30;

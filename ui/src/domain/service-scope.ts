@@ -1,6 +1,6 @@
 /** Finds the subjects of the graph that make up one service, and the services above and below it. */
 import { partsOfServices } from '@starling/contract';
-import type { Graph } from './service-graph.js';
+import type { Graph } from '@starling/monitor/core/causes/service-graph';
 
 type Subject = Graph['subjects'][number];
 

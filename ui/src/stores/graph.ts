@@ -1,7 +1,7 @@
 /** The graph of what needs what. */
 import { computed, type ComputedRef } from 'vue';
 import { fetchGraph } from '../api/rest.js';
-import type { Graph } from '../domain/service-graph.js';
+import type { Graph } from '@starling/monitor/core/causes/service-graph';
 import { maxOverviewNodes } from '../domain/vitals.js';
 import { useNetwork } from './network.js';
 import { usePage } from './page.js';

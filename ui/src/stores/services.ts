@@ -3,7 +3,7 @@ import { computed, type ComputedRef } from 'vue';
 import { allWorkloadsOf, type ChecksResponse, type NodesResponse, type WorkloadsResponse } from '@starling/contract';
 import { fetchHostServices, fetchNodes } from '../api/rest.js';
 import { nameOf, stateSeconds } from '../domain/network-view.js';
-import { type Graph, ServiceGraph } from '../domain/service-graph.js';
+import { type Graph, ServiceGraph } from '@starling/monitor/core/causes/service-graph';
 import { type Job, type ServiceRow, serviceRowsOf } from '../domain/service-rows.js';
 import { useChecks } from './checks.js';
 import { emptyGraph, useGraph } from './graph.js';

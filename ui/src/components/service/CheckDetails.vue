@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** One check: its state, its availability, and a strip of the last day for each place that probes it. */
 import { computed } from 'vue';
-import type { CheckInfo, ChecksResponse } from '@starling/contract';
-import { availabilityText, certificateText, isNamedAfterContainer, durationText } from '../../domain/check-rows.js';
+import { type CheckInfo, type ChecksResponse, durationText } from '@starling/contract';
+import { availabilityText, certificateText, isNamedAfterContainer } from '../../domain/check-rows.js';
 import { formatSince, formatSpan } from '../../domain/format.js';
 import { usePage } from '../../stores/page.js';
 import CheckIcon from './CheckIcon.vue';

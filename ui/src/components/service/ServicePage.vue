@@ -1,10 +1,9 @@
 <script setup lang="ts">
 /** The page of one service: a check, a port, a unit, a container or a workload. The component is created anew for each. */
 import { computed } from 'vue';
-import { allWorkloadsOf, decodeUnit, type Finding, printable, titleOf } from '@starling/contract';
+import { allWorkloadsOf, decodeUnit, type Finding, isCheckOf, printable, titleOf } from '@starling/contract';
 import { serviceOfRule } from '@starling/monitor/past/common/selected-series';
-import { isCheckOf } from '../../domain/check-rows.js';
-import { serviceNameOf } from '../../domain/service-graph.js';
+import { serviceNameOf } from '@starling/monitor/core/causes/service-graph';
 import { nameOf, selectorOfNode } from '../../domain/network-view.js';
 import { isService, pageNameOf, scopeOf } from '../../domain/service-scope.js';
 import { useChartWindow } from '../../stores/chart-window.js';

@@ -1,9 +1,8 @@
 <script setup lang="ts">
 /** The typed checks, each with a button that removes it, and the form that tries and adds a check. */
 import { computed, ref, useTemplateRef, watch } from 'vue';
-import { printable } from '@starling/contract';
+import { durationText, printable } from '@starling/contract';
 import { tryCheck } from '../../api/rest.js';
-import { durationText } from '../../domain/check-rows.js';
 import { checkUrlsOf, plainNameOf, proposeCheckName } from '../../domain/setup-steps.js';
 import { useChecks } from '../../stores/checks.js';
 import { usePage } from '../../stores/page.js';

@@ -10,7 +10,7 @@ import {
   groupBy,
   printable,
 } from '@starling/contract';
-import { parseSubject, subjectId } from '@starling/monitor/core/causes/subject';
+import { parseSubject, subjectId } from './subject.js';
 
 export type Graph = Pick<GraphResponse, 'subjects' | 'edges'>;
 export type Edge = Graph['edges'][number];
