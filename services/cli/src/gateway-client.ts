@@ -262,10 +262,13 @@ export class UnknownMetricError extends CommandError {}
 /** A change is not saved, or nobody knows whether it was made. The change may be in force. */
 export class UnconfirmedError extends CommandError {}
 
+/** The node or the gateway does not have the route. */
+export class UnknownPathError extends CommandError {}
+
 function errorOf({ type, detail }: Problem): CommandError {
   const text = printable(detail);
   if (type === problem('unknown-path', '').type)
-    return new CommandError(
+    return new UnknownPathError(
       `${text} The node or the gateway may be too old for this command: ask another node with --from.`,
     );
   if (type === problem('telemetry-only', '').type) return new CommandError(`${text} Ask a full node with --from.`);

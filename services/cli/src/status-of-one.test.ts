@@ -1,6 +1,6 @@
 import type { Finding, GraphResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { statusOfOne } from './status-of-one.js';
+import { formatStatusOfOne, statusOfOne } from './status-of-one.js';
 
 const subjectOf = (id: string, findings: string[] = []) => {
   const [type, node, name] = id.split('/');
@@ -29,4 +29,16 @@ it('the status of a unit has the findings of its port and of the checks of that 
 
 it('the status of a check leaves out another site on the same port', () => {
   expect(keysOf('shop')).toEqual([]);
+});
+
+it('a container is found by the name that the web UI shows, with the state and the caveat of the list', () => {
+  const service = { id: 'unit/web/container shop/db', name: 'shop/db', place: 'web', findings: ['port 80 stalls'] };
+  const services = [
+    { ...service, now: 'stopped at', time: '2027-01-10T11:00:00.000Z' },
+    { ...service, id: 'unit/web/container shop/db2', name: 'shop/db2', now: 'running' },
+  ] as never;
+  const status = statusOfOne({ name: 'shop/db' }, graph, findings, { services, caveats: ['A list is full.'] });
+  expect(status.findings.map(({ key }) => key)).toEqual(['port 80 stalls']);
+  const text = formatStatusOfOne({ ...status, findings: [] }, undefined, '2027-01-10T12:00:00.000Z', false);
+  expect(text.split('\n').slice(1, 3)).toEqual(['  web  stopped at 11:00 UTC', '  A list is full.']);
 });

@@ -13,10 +13,15 @@ import {
   printable,
   printableJson,
   rowsOfIncident,
+  type ServicesResponse,
+  type ServiceStatus,
   stateText,
 } from '@starling/contract';
+import { parseSubject } from '@starling/monitor/core/causes/subject';
 import type { ApiClient } from './api-client.js';
+import { UnknownPathError } from './gateway-client.js';
 import { formatTable } from './table.js';
+import { timeOf } from './terminal.js';
 import { CommandError, commandExitCodes } from './usage.js';
 
 type Subject = GraphResponse['subjects'][number];
@@ -25,6 +30,10 @@ type Edge = GraphResponse['edges'][number];
 /** One machine or service with its neighbours in the graph. `--json` prints this object. */
 export interface StatusOfOne extends Pick<GraphResponse, 'subjects' | 'isTruncated'> {
   readonly name: string;
+  /** The services of this name, as the web UI lists them. Empty for a machine. */
+  readonly services: readonly ServiceStatus[];
+  /** Sentences about what `services` lacks. */
+  readonly caveats: readonly string[];
   /** The findings about the machine or service, and their causes. */
   readonly findings: readonly Finding[];
   readonly neededBy: readonly Edge[];
@@ -32,6 +41,8 @@ export interface StatusOfOne extends Pick<GraphResponse, 'subjects' | 'isTruncat
   /** The ids of the subjects that need the machine or service only through other subjects. */
   readonly indirectlyNeededBy: readonly string[];
 }
+
+type ServiceList = Pick<ServicesResponse, 'services' | 'caveats'>;
 
 export interface StatusRequest {
   readonly api: ApiClient;
@@ -41,6 +52,7 @@ export interface StatusRequest {
 }
 
 const maxRows = 30;
+const noServices: ServiceList = { services: [], caveats: [] };
 const serviceTypes: readonly string[] = ['check', 'job', 'unit', 'workload'];
 
 /** Returns the exit code. */
@@ -53,10 +65,18 @@ export async function printStatusOfOne(
   if (node !== undefined && others.length > 0)
     throw new CommandError(`Several nodes match. Use an id: ${[node, ...others].map(({ id }) => id).join(', ')}`);
   const graph = await api.ask('getGraph', { node: node?.id });
-  const status = statusOfOne(node ?? { name }, graph, findings);
+  const list = node === undefined ? await fetchServices(api, name) : noServices;
+  const status = statusOfOne(node ?? { name }, graph, findings, list);
   const state = node === undefined ? undefined : stateText(node);
   process.stdout.write(json ? `${printableJson(status)}\n` : formatStatusOfOne(status, state, answer.asOf.time, all));
   return status.findings.every(({ isQuiet }) => isQuiet === true) ? commandExitCodes.done : commandExitCodes.unhealthy;
+}
+
+function fetchServices(api: ApiClient, name: string): Promise<ServiceList> {
+  return api.ask('listServices', { name }).catch((error: unknown) => {
+    if (!(error instanceof UnknownPathError)) throw error;
+    return { services: [], caveats: ['The node is too old to list the services. Ask another node with --from.'] };
+  });
 }
 
 /** @param chosen a node, or without `id` the name of a check, job, unit or workload */
@@ -64,15 +84,19 @@ export function statusOfOne(
   { id, name }: { readonly id?: string; readonly name: string },
   { subjects, edges, isTruncated }: GraphResponse,
   findings: readonly Finding[],
+  list: ServiceList = noServices,
 ): StatusOfOne {
+  const isNamed = (text: string): boolean => name !== '' && [name, `${name}.service`].includes(text);
   const isChosen = (subject: Subject): boolean =>
-    id === undefined
-      ? serviceTypes.includes(subject.type) && name !== '' && [name, `${name}.service`].includes(subject.name)
-      : subject.node === id;
-  const own = new Set(subjects.filter(isChosen).map((subject) => subject.id));
+    id === undefined ? serviceTypes.includes(subject.type) && isNamed(subject.name) : subject.node === id;
+  const services = list.services.filter((service) => isNamed(service.name) || isNamed(parseSubject(service.id).name));
+  const own = new Set([...subjects.filter(isChosen), ...services].map((subject) => subject.id));
   if (id === undefined && own.size === 0)
     throw new CommandError(
-      `No machine, check, job or unit is named "${printable(name)}". \`starling status\` lists the machines.`,
+      [
+        `No machine, check, job or unit is named "${printable(name)}". \`starling status\` lists the machines.`,
+        ...list.caveats.map(printable),
+      ].join('\n'),
     );
   const byId = new Map(subjects.map((subject) => [subject.id, subject]));
   const typeOf = (subject: string): string => byId.get(subject)?.type ?? '';
@@ -92,13 +116,16 @@ export function statusOfOne(
   const paths = edges.flatMap(({ from, to }) => (own.has(from) && ['path', 'endpoint'].includes(typeOf(to)) ? to : []));
   // The closed port of a unit concerns the unit. A check stands alone, because one port may serve several sites.
   const units = id === undefined ? [...own].filter((subject) => typeOf(subject) !== 'check') : [];
-  const keys = new Set(
-    [...own, ...partsOfServices(units, edges), ...paths].flatMap((subject) => byId.get(subject)?.findings ?? []),
-  );
+  const keys = new Set([
+    ...services.flatMap((service) => service.findings),
+    ...[...own, ...partsOfServices(units, edges), ...paths].flatMap((subject) => byId.get(subject)?.findings ?? []),
+  ]);
   const concerning = findings.filter(({ key, subject }) => keys.has(key) || subject.nodes.includes(id ?? ''));
   const causes = findings.filter(({ key }) => concerning.some(({ causeKey }) => causeKey === key));
   return {
     name,
+    services,
+    caveats: list.caveats,
     findings: [...new Set([...causes, ...concerning])],
     neededBy,
     needs,
@@ -138,6 +165,7 @@ export function formatStatusOfOne(status: StatusOfOne, state: string | undefined
   const count = findings.length === 0 ? 'no finding' : `${findings.length} finding${findings.length === 1 ? '' : 's'}`;
   return [
     `${printable(name)}: ${state === undefined ? '' : `${state}, `}${count}\n`,
+    formatServices(status, now, all),
     ...findings.map(
       // This list is about one machine or service, so each line leaves out the harm and the leads of the whole incident.
       ({ harm: _harm, leads: _leads, ...finding }) =>
@@ -148,6 +176,19 @@ export function formatStatusOfOne(status: StatusOfOne, state: string | undefined
     section('Needs', needs),
     isTruncated ? '\nThe graph is too large for one answer, so some edges are missing.\n' : '',
   ].join('');
+}
+
+function formatServices({ services, caveats }: StatusOfOne, now: string, all: boolean): string {
+  const rows = (all ? services : services.slice(0, maxRows)).map((service) => [
+    `  ${printable(service.place)}`,
+    printable(service.time === undefined ? service.now : `${service.now} ${timeOf(service.time, now)}`),
+  ]);
+  const more =
+    services.length > rows.length ? [`... and ${services.length - rows.length} more (--all shows them)`] : [];
+  return (
+    (rows.length === 0 ? '' : formatTable(rows)) +
+    [...more, ...caveats].map((line) => `  ${printable(line)}\n`).join('')
+  );
 }
 
 /** Returns the rows of a finding. For a note, it also says why the note sends no message of its own, and what to do. */

@@ -38,3 +38,8 @@ export function findNodes<Node extends Pick<NodeSummary, 'id' | 'name' | 'state'
   const alive = matching.filter(({ state }) => state === 'alive');
   return alive.length > 0 ? alive : matching;
 }
+
+/** Returns true if a name contains the wanted text, in any case. */
+export function containsName(name: string, wanted: string): boolean {
+  return name.toLowerCase().includes(wanted.toLowerCase());
+}

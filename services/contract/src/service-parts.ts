@@ -2,6 +2,7 @@
  * Says which subjects of the graph form one service: a check, the port that the check probes, and the unit behind that
  * port. In Kubernetes, the parts are a check, a Service, and the workloads of the Service.
  */
+import type { ServiceStatus } from './routes/services.js';
 
 /** An edge of the graph between two subjects, whose ids have the form `TYPE/NODE/NAME`. */
 export interface ServiceEdge {
@@ -29,4 +30,17 @@ export function partsOfServices(subjects: Iterable<string>, edges: readonly Serv
   // A Set's iterator also visits the entries that are added during the iteration.
   for (const part of parts) for (const { from, to } of joins) if (from === part || to === part) parts.add(from).add(to);
   return parts;
+}
+
+const hostTones: ReadonlyMap<string, ServiceStatus['tone']> = new Map([
+  ['failed', 'critical'],
+  ['restarting', 'warning'],
+  ['unhealthy', 'warning'],
+  ['paused', 'warning'],
+  ['running', 'good'],
+]);
+
+/** Returns the tone for the state of a container or a systemd service. */
+export function toneOfHostService(state: string): ServiceStatus['tone'] {
+  return hostTones.get(state) ?? 'info';
 }

@@ -66,7 +66,7 @@ export async function startStandIn({
       unsavedAmong: () => Promise.resolve([]),
       onViewed: () => undefined,
       findings,
-      monitorHandlers: monitorHandlers(findings, clock, handlers.listChanges),
+      monitorHandlers: monitorHandlers(findings, clock, handlers),
       handlers: { ...handlers, getPolicy: () => describePolicy(view, policyFile, installation) },
     });
     apis.push(api);

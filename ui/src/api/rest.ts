@@ -19,7 +19,6 @@ import {
   type GatewayStatus,
   type GraphResponse,
   type HistoryResponse,
-  type HostServicesResponse,
   type NotificationTestResponse,
   type TraceResponse,
   type TrialResponse,
@@ -241,9 +240,7 @@ export const fetchCheck = (name: string, from: string | null): Promise<CheckResp
 export const fetchGraph = (from: string | null, node?: string): Promise<GraphResponse | null> =>
   requestIfServed(urlOf('/v1/graph', from, node === undefined ? {} : { node }));
 export const fetchWorkloads = (from: string | null): Promise<WorkloadsResponse | null> =>
-  requestIfServed(urlOf('/v1/workloads', from, { usage: 'true' }));
-export const fetchHostServices = (from: string | null): Promise<HostServicesResponse | null> =>
-  requestIfServed(urlOf('/v1/services', from));
+  requestIfServed(urlOf('/v1/workloads', from));
 export const fetchTrace = (origin: string | null, from: string | null): Promise<TraceResponse> =>
   request(urlOf('/v1/trace', from, origin === null ? {} : { origin }));
 export const tryCheck = (url: string, from: string | null): Promise<TrialResponse> =>

@@ -10,11 +10,13 @@ import { labelOf } from '../domain/node-groups.js';
 import { ServiceGraph } from '@starling/monitor/core/causes/service-graph';
 import { pageOfRow, type ServiceRow } from '../domain/service-rows.js';
 import { maxOverviewNodes } from '../domain/vitals.js';
-import { emptyGraph } from '../stores/graph.js';
+import { useChecks } from '../stores/checks.js';
+import { emptyGraph, useGraph } from '../stores/graph.js';
 import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
 import { useServices } from '../stores/services.js';
 import { steadyComputed } from '../stores/steady.js';
+import { useWorkloads } from '../stores/workloads.js';
 import ChoiceMenu from './ChoiceMenu.vue';
 import LiveGossip from './gossip/LiveGossip.vue';
 import GapsPanel from './GapsPanel.vue';
@@ -33,8 +35,16 @@ const TenPodsPanel = defineAsyncComponent(() => import('./gossip/TenPodsPanel.vu
 const page = usePage();
 const network = useNetwork();
 const services = useServices();
+const isSearching = computed(() => page.search.trim() !== '');
+/** A list that is too long for one answer is searched by the node, for the first word. */
+const found = useServices(() =>
+  isSearching.value && services.isTruncated.value ? { name: page.search.trim().split(/\s+/)[0] ?? '' } : null,
+);
+const checksAnswer = useChecks().answer;
+const wholeGraph = useGraph();
+const workloads = useWorkloads().answer;
+const root = useTemplateRef('root');
 const machinesPanel = useTemplateRef('machinesPanel');
-const searchResults = useTemplateRef('searchResults');
 const isSmall = computed(() => (network.view.value?.nodes.size ?? 0) <= maxOverviewNodes);
 
 /** A large fleet has a frame for each role, or else for each zone. The choice ignores faults, so that no box moves. */
@@ -52,38 +62,40 @@ const machines = steadyComputed(() => {
   }));
 });
 const findings = steadyComputed(() => network.chosenFindings.value);
-const checks = computed(() => services.checks.answer.value?.checks ?? []);
-const graph = computed(() => services.graph.value ?? emptyGraph);
+const checks = computed(() => checksAnswer.value?.checks ?? []);
+const graph = computed(() => wholeGraph.value ?? emptyGraph);
 const namespaceGraph = computed(() => page.namespace && graphOfNamespace(graph.value, page.namespace, findings.value));
 const map = computed(() => {
   const sites = checks.value.flatMap(({ name, entrance }) => (entrance ? name : []));
-  const chosen = namespaceGraph.value ? new ServiceGraph(namespaceGraph.value, sites) : services.serviceGraph.value;
-  return dependencyMapOf(chosen, machines.value, findings.value);
+  return dependencyMapOf(new ServiceGraph(namespaceGraph.value || graph.value, sites), machines.value, findings.value);
 });
 
 const namespaces = steadyComputed(() => {
   const owners = network.findings.value.flatMap(({ owners: own = [], isQuiet }) => (isQuiet ? [] : own));
   const troubled = new Set(owners.map(({ namespace }) => namespace));
-  return [...new Set(allWorkloadsOf(services.workloads.answer.value).map(({ namespace }) => namespace))]
+  return [...new Set(allWorkloadsOf(workloads.value).map(({ namespace }) => namespace))]
     .sort((a, b) => Number(troubled.has(b)) - Number(troubled.has(a)) || compareNumerically(a, b))
     .map((name) => ({ value: name, text: printable(name), note: troubled.has(name) ? 'incident' : '' }));
 });
 
 function isInNamespace({ id, check }: ServiceRow): boolean {
   if (page.namespace === null || !namespaceGraph.value) return true;
-  return check === undefined
-    ? id.startsWith(`workload//${page.namespace}/`)
-    : isCheckOfNamespace(check, page.namespace, namespaceGraph.value);
+  if (check === undefined) return id.startsWith(`workload//${page.namespace}/`);
+  const details = checks.value.find(({ name }) => name === check.name);
+  return details !== undefined && isCheckOfNamespace(details, page.namespace, namespaceGraph.value);
 }
 
 const chosenRows = computed(() => services.rows.value.filter(isInNamespace));
-const rows = computed(() =>
-  chosenRows.value.filter(({ name, place, now, check }) =>
+const rows = computed(() => {
+  const listed = new Set(chosenRows.value.map(({ id }) => id));
+  const further = found.rows.value.filter((row) => !listed.has(row.id) && isInNamespace(row));
+  return [...chosenRows.value, ...further].filter(({ name, place, now, check }) =>
     hasWords(`${name} ${check?.name ?? ''} ${place} ${now}`, page.search),
-  ),
-);
+  );
+});
+const namedRow = computed(() => rows.value.find(({ name }) => hasWords(name, page.search)));
 const workloadCount = computed(() =>
-  services.workloads.answer.value?.state === 'listed' ? chosenRows.value.filter(({ check }) => !check).length : null,
+  workloads.value?.state === 'listed' ? chosenRows.value.filter(({ check }) => !check).length : null,
 );
 const hasList = computed(() => rows.value.length + services.caveats.value.length > 0);
 
@@ -92,24 +104,42 @@ const machinesForm = computed(() => page.view ?? (isSmall.value ? 'list' : 'map'
 const areMachinesWide = computed(
   () => machinesForm.value === 'map' || !isSmall.value || services.rows.value.length === 0,
 );
-/** The picture explains an incident. Without an incident, the list of services says more. */
-const isPictureFirst = computed(() => network.attention.value.some(({ severity }) => severity !== 'info'));
+/** The picture explains an incident. Without an incident, or during a search, the lists say more. */
+const isPictureFirst = computed(
+  () => !isSearching.value && network.attention.value.some(({ severity }) => severity !== 'info'),
+);
+
+/** Moves the focus through the links of the matches, and from the last link to the list of machines. */
+function moveFocus(step: 1 | -1): void {
+  const links = isSearching.value ? [...(root.value?.querySelectorAll<HTMLElement>('a[data-match]') ?? [])] : [];
+  const next = links[links.findIndex((link) => link === document.activeElement) + step];
+  if (next !== undefined) next.focus();
+  else if (step === 1) machinesPanel.value?.focus();
+}
+
+function onArrow(event: KeyboardEvent, step: 1 | -1): void {
+  if (!isSearching.value || !(event.target as HTMLElement).matches('a[data-match]')) return;
+  event.preventDefault();
+  moveFocus(step);
+}
 
 defineExpose({
-  focusList: (): void => machinesPanel.value?.focus(),
-  /** Opens the first service that the search has found, or else the first machine, or else the first metric. */
+  focusList: (): void =>
+    isSearching.value && network.matches.value.size > 0 && namedRow.value === undefined
+      ? machinesPanel.value?.focus()
+      : moveFocus(1),
+  /** Opens the first service of that name, or else the first machine, or else the first of the other matches. */
   openFirstMatch: (): void => {
     const [machine] = network.matches.value;
-    const row = rows.value.find(({ name }) => hasWords(name, page.search));
-    if (row !== undefined) page.showService(pageOfRow(row));
+    if (namedRow.value !== undefined) page.showService(pageOfRow(namedRow.value));
     else if (machine !== undefined) page.node = machine;
-    else searchResults.value?.openFirstMetric();
+    else root.value?.querySelector<HTMLElement>('a[data-match]')?.click();
   },
 });
 </script>
 
 <template>
-  <div class="overview">
+  <div ref="root" class="overview" @keydown.down="onArrow($event, 1)" @keydown.up="onArrow($event, -1)">
     <section class="stack status" aria-label="State of the network">
       <ChoiceMenu
         v-if="namespaces.length > 0"
@@ -122,24 +152,21 @@ defineExpose({
         <span class="secondary">namespace</span> <span class="truncate">{{ page.namespace ?? 'all' }}</span>
       </ChoiceMenu>
       <Headline :workload-count="workloadCount" />
-      <IncidentCards :graph="graph" />
+      <IncidentCards v-if="!isSearching" :graph="graph" />
     </section>
     <div class="stack column">
       <MachinesPanel v-if="areMachinesWide" ref="machinesPanel" :form="machinesForm" />
       <PastUsage v-if="page.pastMs !== null" />
       <DependencyPicture v-if="isPictureFirst && map.arrows.length > 0" :map="map" :rows="services.rows.value" />
-      <ServiceList
-        v-if="hasList"
-        :rows="rows"
-        :caveats="services.caveats.value"
-        :is-stale="services.checks.error.value !== null"
-      />
+      <ServiceList v-if="hasList" :rows="rows" :caveats="services.caveats.value" :is-stale="services.isStale.value" />
+      <SearchResults v-if="page.search !== ''" />
       <DependencyPicture v-if="!isPictureFirst && map.arrows.length > 0" :map="map" :rows="services.rows.value" />
-      <SearchResults v-if="page.search !== ''" ref="searchResults" />
     </div>
     <div class="stack column">
-      <LiveGossip v-if="machines.length > 1" />
-      <TenPodsPanel v-else-if="network.isOneHost.value && network.newest.value?.asOf.cutOffSince === undefined" />
+      <template v-if="!isSearching">
+        <LiveGossip v-if="machines.length > 1" />
+        <TenPodsPanel v-else-if="network.isOneHost.value && network.newest.value?.asOf.cutOffSince === undefined" />
+      </template>
       <MachinesPanel v-if="!areMachinesWide" ref="machinesPanel" :form="machinesForm" />
       <template v-if="page.pastMs === null && page.search === '' && page.namespace === null">
         <MessagesPanel />

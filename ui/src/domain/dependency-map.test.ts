@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { layoutPicture } from './dependency-layout.js';
 import { type DependencyMap, dependencyMapOf, partOfMap } from './dependency-map.js';
 import type { Area } from './graph-layout.js';
-import { findingOf, graphOf, type Pair } from '@starling/monitor/core/causes/service-graph.fixture';
+import { findingOf, graphOf, type Pair } from '../../../services/monitor/src/core/causes/service-graph.fixture.js';
 import { ServiceGraph } from '@starling/monitor/core/causes/service-graph';
 
 function mapOf(

@@ -1,6 +1,6 @@
 /** Turns the record `services` of a host into the rows of its table. */
-import { decodeUnit, type Finding, printable } from '@starling/contract';
-import { cpuText, hostTones, memoryText } from './service-rows.js';
+import { decodeUnit, type Finding, printable, toneOfHostService } from '@starling/contract';
+import { cpuText, memoryText } from './service-rows.js';
 import type { Severity } from './timeline.js';
 
 interface HostService {
@@ -45,7 +45,7 @@ export function hostServiceRows(
       name: printable(decodeUnit(unit).name),
       service: subjectOf(service),
       state,
-      severity: findingOf(service)?.severity ?? hostTones[state] ?? 'info',
+      severity: findingOf(service)?.severity ?? toneOfHostService(state),
       image: printable(image),
       restarts: restarts === null ? '' : String(restarts),
       cpu: cpuText(cpu),

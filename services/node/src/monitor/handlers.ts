@@ -4,16 +4,18 @@ import type { Now } from '@starling/gossip';
 import type { ApiOptions } from '../api/api-types.js';
 import { commonHandlers } from './common-handlers.js';
 import { incidentHandlers, type IncidentsReader } from './incident-handlers.js';
+import { serviceHandlers } from './service-handlers.js';
 import { summaryHandlers } from './summary-handlers.js';
 
 export function monitorHandlers(
   findings: IncidentsReader,
   clock: { now(): Now },
-  listChanges?: RouteHandlers['listChanges'],
+  features: Partial<RouteHandlers> = {},
 ): ApiOptions['monitorHandlers'] {
   return (view) => ({
     ...commonHandlers(view, () => findings.incidents(), clock),
     ...incidentHandlers(view, findings, clock),
-    ...summaryHandlers(view, findings, clock, listChanges),
+    ...summaryHandlers(view, findings, clock, features.listChanges),
+    ...serviceHandlers(view, findings, features),
   });
 }

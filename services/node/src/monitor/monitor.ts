@@ -33,7 +33,7 @@ export function monitorMode(resources: MonitorResources): NodeMode {
       return {
         ...offers,
         findings,
-        monitorHandlers: monitorHandlers(findings, clock, features.handlers.listChanges),
+        monitorHandlers: monitorHandlers(findings, clock, features.handlers),
         onEvent: (event, now) => {
           if (event.type === 'views-compared') incidents.tick(now);
           if (event.type === 'slowdown-changed') incidents.slowdown = event.factor;

@@ -59,7 +59,7 @@ const boxes = computed(() => {
     const own = rows.find(({ id, service }) => id === service) ?? rows[0];
     return {
       ...box,
-      label: own?.check?.entrance === undefined ? box.name : own.name,
+      label: own?.check?.isSite === true ? own.name : box.name,
       style: styleOf(area),
       tone: worstFirst[0]?.tone,
       caption: captions.find((text) => text.length * letterWidth <= area.width - 20) ?? captions.at(-1),

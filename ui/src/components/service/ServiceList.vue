@@ -31,7 +31,7 @@ const summary = computed(() => {
   const working = counted.filter(({ works }) => works).length;
   return props.isStale || counted.length === 0 ? '' : `${formatCount(working)} of ${formatCount(counted.length)} work`;
 });
-const hasUptime = computed(() => listed.value.some(({ check }) => check?.history !== undefined));
+const hasUptime = computed(() => listed.value.some(({ check }) => check?.availability !== undefined));
 /** A kernel may count the CPU time of services, but not their memory, as on a Raspberry Pi. */
 const measured = computed(() =>
   (['cpuCores', 'memoryBytes'] as const).filter((column) =>
@@ -83,13 +83,13 @@ const measured = computed(() =>
           <th scope="row">
             <span class="named">
               <SeverityIcon :severity="isStale && row.tone === 'good' ? 'info' : row.tone" />
-              <ServiceLink class="name" :service="pageOfRow(row)">{{ row.name }}</ServiceLink>
+              <ServiceLink class="name" data-match :service="pageOfRow(row)">{{ row.name }}</ServiceLink>
             </span>
           </th>
           <td v-if="!isOneHost" class="place secondary">{{ row.place }}</td>
           <td class="strip"><MinuteStrip :strip="row.strip" /></td>
           <td v-if="hasUptime" class="uptime">
-            {{ row.check?.history ? availabilityText(row.check.history.month.availability) : '' }}
+            {{ row.check?.availability === undefined ? '' : availabilityText(row.check.availability) }}
           </td>
           <td class="now" :class="row.tone === 'critical' || row.tone === 'warning' ? row.tone : 'secondary'">
             <span :title="row.now">{{ row.now }}</span>

@@ -7,13 +7,14 @@ import { serviceNameOf } from '@starling/monitor/core/causes/service-graph';
 import { nameOf, selectorOfNode } from '../../domain/network-view.js';
 import { isService, pageNameOf, scopeOf } from '../../domain/service-scope.js';
 import { useChartWindow } from '../../stores/chart-window.js';
-import { emptyGraph } from '../../stores/graph.js';
+import { useChecks } from '../../stores/checks.js';
+import { emptyGraph, useGraph } from '../../stores/graph.js';
 import { useIncidentList } from '../../stores/incidents.js';
 import { useNetwork } from '../../stores/network.js';
 import { usePage } from '../../stores/page.js';
 import { useServicePast } from '../../stores/service-past.js';
 import { useServices } from '../../stores/services.js';
-import { usePods } from '../../stores/workloads.js';
+import { usePods, useWorkloads } from '../../stores/workloads.js';
 import AcknowledgeButton from '../AcknowledgeButton.vue';
 import ChangeRows from '../ChangeRows.vue';
 import FindingLink from '../incident/FindingLink.vue';
@@ -34,10 +35,9 @@ const maxRows = 10;
 const maxChecks = 3;
 const network = useNetwork();
 const page = usePage();
-const services = useServices();
-const { answer, error } = services.checks;
-const { graph } = services;
-const workloads = services.workloads.answer;
+const { answer, error } = useChecks();
+const graph = useGraph();
+const workloads = useWorkloads().answer;
 const incidentList = useIncidentList().answer;
 const { range, timeWindow } = useChartWindow('1h');
 
@@ -70,10 +70,8 @@ const machines = computed(() => {
   const ids = new Set([node, ...scope.value.members.map((member) => member.node)]);
   return [...ids].flatMap((each) => (view?.nodes.has(each) ? { id: each, name: nameOf(view, each) } : []));
 });
-const row = computed(() => {
-  const rowOf = (wanted: string | null) => services.rows.value.find((each) => each.id === wanted);
-  return rowOf(id) ?? rowOf(services.serviceGraph.value.serviceOf(id));
-});
+const services = useServices(() => ({ subject: id }));
+const row = computed(() => services.rows.value[0]);
 const title = computed(() => {
   if (type === 'check' && node === '') return printable(ownName);
   const program =

@@ -96,7 +96,7 @@ export const consumersFeature: Feature<typeof settings, Needs<'rule' | 'isWatche
     addServiceMetrics(context.registry, serviceSeries);
     return {
       series: serviceSeries,
-      handlers: { listHostServices: ({ query }) => listHostServices(currentViewOf(context.network), query.node) },
+      handlers: { listHostServices: ({ query }) => listHostServices(currentViewOf(context.network), query) },
       onReadings: (readings, isComplete) => {
         monitor.onReadings(readings, isComplete);
         const { top } = monitor;

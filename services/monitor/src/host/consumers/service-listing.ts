@@ -1,5 +1,5 @@
 /** Answers `GET /v1/services` from the records of all hosts. */
-import { type HostServicesResponse, printable } from '@starling/contract';
+import { containsName, type HostServicesResponse, printable } from '@starling/contract';
 import type { FinderView } from '../../core/findings/finder.js';
 import { findNode } from '@starling/telemetry/members/find-node';
 import { historyMinutes, servicesKind } from './services-record.js';
@@ -7,11 +7,18 @@ import { historyMinutes, servicesKind } from './services-record.js';
 const maxMachines = 100;
 
 /** @throws ProblemError if no node has the wanted id or name */
-export function listHostServices(view: FinderView, wantedNode: string | undefined): HostServicesResponse {
+export function listHostServices(
+  view: FinderView,
+  { node: wantedNode, name = '' }: { readonly node?: string; readonly name?: string },
+): HostServicesResponse {
   const nodes = wantedNode === undefined ? view.nodes : [findNode(view.nodes, wantedNode)];
   const lists = nodes.flatMap(({ id }) => {
     const list = view.record(servicesKind, id);
-    return list === undefined ? [] : { ...list, node: id, measuredMs: view.localTime(id, list.measuredMs) };
+    if (list === undefined) return [];
+    const services = name === '' ? list.services : list.services.filter(({ unit }) => containsName(unit, name));
+    // A full list may have left out the wanted service, so its machine stays in the answer.
+    if (name !== '' && services.length + list.omitted === 0) return [];
+    return { ...list, services, node: id, measuredMs: view.localTime(id, list.measuredMs) };
   });
   const newest = lists.sort((a, b) => b.measuredMs - a.measuredMs).slice(0, maxMachines);
   const machines = newest.map(({ node, measuredMs, omitted, services }) => ({

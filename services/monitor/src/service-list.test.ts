@@ -1,30 +1,35 @@
 import { type HostServicesResponse, inState } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { findingOf, graphOf } from '@starling/monitor/core/causes/service-graph.fixture';
-import { ServiceGraph } from '@starling/monitor/core/causes/service-graph';
-import { serviceRowsOf, type ServiceSources } from './service-rows.js';
+import { findingOf, graphOf } from './core/causes/service-graph.fixture.js';
+import { listServices, type ServiceSources } from './service-list.js';
 
 const nowMs = Date.UTC(2027, 0, 10, 12, 10);
 
-/** Returns the rows of a host with two containers, whose list has the given age. */
-function wholeRowsOf(ageMs: number, sources: Partial<ServiceSources> = {}): ReturnType<typeof serviceRowsOf> {
+/** Returns the sources of a host with two containers, whose list has the given age. */
+function sourcesOf(ageMs: number, sources: Partial<ServiceSources> = {}): ServiceSources {
   const service = { state: 'running', stoppedSince: null, strip: '1'.repeat(30) };
   const services = ['app', 'db'].map((name) => ({ ...service, unit: `container shop/${name}` }));
-  const machines = [{ node: 'm0', measured: new Date(nowMs - ageMs).toISOString(), services }];
-  return serviceRowsOf({
-    graph: new ServiceGraph(graphOf([['port/m0/5432', 'unit/m0/container shop/db']])),
+  const machines = [{ node: 'm0', measured: new Date(nowMs - ageMs).toISOString(), services, omitted: 0 }];
+  return {
+    graph: { ...graphOf([['port/m0/5432', 'unit/m0/container shop/db']]), isTruncated: false },
     machines: [{ id: 'm0', name: 'nas', state: 'alive' }],
-    hosts: { asOf: { time: new Date(nowMs).toISOString() }, machines } as unknown as HostServicesResponse,
-    checks: [],
-    workloads: [],
+    hosts: {
+      asOf: { time: new Date(nowMs).toISOString() },
+      machines,
+      omittedMachines: 0,
+    } as unknown as HostServicesResponse,
+    checks: { checks: [] },
+    workloads: { state: 'off', workloads: [] },
     jobs: [],
     findings: [],
     incidents: [],
     observedMs: 3_600_000,
     nowMs,
     ...sources,
-  });
+  };
 }
+
+const wholeRowsOf = (...input: Parameters<typeof sourcesOf>) => listServices(sourcesOf(...input)).services;
 
 function rowsOf(...input: Parameters<typeof wholeRowsOf>): string[] {
   return wholeRowsOf(...input).map(({ name, tone, state, strip }) => `${name} ${tone} ${state} ${strip.slice(-6)}`);
@@ -49,7 +54,7 @@ it('a container does not look well if its list is old, or if its machine is miss
 it('a requested stop is red, also in its last minutes, only if it has victims', () => {
   const stop = findingOf('port/m0/5432', { cause: 'port-closed', text: 'was stopped', isQuiet: true });
   const firstRows = [stop, { ...stop, role: 'cause' as const }].map((finding) => {
-    const incident = { id: '', outcome: 'open', finding, fromMs: nowMs - 60_000, untilMs: null } as const;
+    const incident = { id: '', outcome: 'open', finding, startMs: nowMs - 60_000 } as never;
     return rowsOf(0, { findings: [finding], incidents: [incident] })[0];
   });
   expect(firstRows).toEqual(['shop/db warning fails 111111', 'shop/db critical fails 111122']);
@@ -65,7 +70,31 @@ it.each([
     true,
   ],
 ])('a warning about %s decides whether a site with a passing probe works', (_, fields, works) => {
-  const checks = [{ name: 'shop.example', state: 'up', durationSeconds: null }] as never;
+  const checks = { checks: [{ name: 'shop.example', state: 'up', durationSeconds: null }] } as never;
   const findings = [findingOf('check//requests', { ...fields, severity: 'warning', text: 'fails' } as never)];
   expect(wholeRowsOf(0, { checks, findings }).find(({ name }) => name === 'shop.example')?.works).toBe(works);
+});
+
+it('a list of 3,000 healthy jobs says what it leaves out, and a name finds the last job', () => {
+  const jobs = Array.from({ length: 3_000 }, (_, index) => ({
+    node: 'm0',
+    name: `job-${index}`,
+    succeededAtMs: nowMs,
+  }));
+  const sources = sourcesOf(0, { jobs });
+  const { services, isTruncated, caveats } = listServices(sources);
+  expect([services.length, isTruncated]).toEqual([2_000, true]);
+  expect(caveats).toEqual(['1002 more services are left out. A search by name finds them.']);
+  expect(listServices(sources, { name: 'JOB-2999' })).toMatchObject({
+    services: [{ name: 'job-2999', now: 'succeeded at', time: '2027-01-10T12:10:00.000Z' }],
+    isTruncated: false,
+    caveats: [],
+  });
+});
+
+it('a port selects the container behind it, with the keys of its findings', () => {
+  const findings = [findingOf('port/m0/5432', { cause: 'port-closed', text: 'has stopped listening' })];
+  const select = (subject: string) => listServices(sourcesOf(0, { findings }), { subject }).services;
+  expect(select('port/m0/5432')).toMatchObject([{ name: 'shop/db', findings: ['port/m0/5432'] }]);
+  expect(select('disk/m0/sda')).toEqual([]);
 });
