@@ -105,7 +105,12 @@ onErrorCaptured(() => {
 
 <template>
   <div class="page" :class="{ bare: network.newest.value === null }">
-    <TopBar ref="topBar" @leave="overview?.focusList()" @open="overview?.openFirstMatch()" />
+    <TopBar
+      ref="topBar"
+      :has-timeline="!isOnSubpage"
+      @leave="overview?.focusList()"
+      @open="overview?.openFirstMatch()"
+    />
     <main class="main">
       <StateNotice :has-failed="hasFailed" />
       <Notice v-if="lacksMonitor" title="This page needs a full node">

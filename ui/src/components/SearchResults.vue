@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The metrics and the incidents that match the search. The lists of services and machines show their own matches. */
-import { computed } from 'vue';
+import { computed, ref } from 'vue';
 import { printable } from '@starling/contract';
 import { refDebounced } from '@vueuse/core';
 import { formatCount } from '../domain/format.js';
@@ -12,9 +12,11 @@ import { useMetricList } from '../stores/series.js';
 import IncidentRows from './incident/IncidentRows.vue';
 import MetricLink from './metrics/MetricLink.vue';
 
-const maxIncidents = 4;
+const firstIncidents = 5;
+const moreIncidents = 50;
 const maxMetrics = 8;
 const page = usePage();
+const incidentLimit = ref(firstIncidents);
 const { answer } = useIncidentList();
 /** Each search for metrics asks all machines, so it waits until the user stops typing. */
 const words = refDebounced(
@@ -25,9 +27,7 @@ const isSettled = computed(() => words.value === page.search.trim() && words.val
 const list = useMetricList(() => (isSettled.value ? words.value : null));
 
 const incidents = computed(() =>
-  (answer.value?.incidents ?? [])
-    .filter((incident) => hasWords(wordsOfIncident(incident), page.search))
-    .slice(0, maxIncidents),
+  (answer.value?.incidents ?? []).filter((incident) => hasWords(wordsOfIncident(incident), page.search)),
 );
 const metrics = computed(() =>
   (list.answer.value?.metrics ?? []).map((metric) => ({
@@ -38,21 +38,24 @@ const metrics = computed(() =>
     machines: `${formatCount(metric.machines)} ${metric.machines === 1 ? 'machine' : 'machines'}`,
   })),
 );
-
-defineExpose({
-  openFirstMetric: (): void => {
-    if (metrics.value[0] !== undefined) page.showChart(metrics.value[0].address);
-  },
-});
 </script>
 
 <template>
+  <section v-if="answer !== null && incidents.length > 0" class="panel padded" data-testid="search-results">
+    <h2>Matching incidents</h2>
+    <IncidentRows :incidents="incidents.slice(0, incidentLimit)" :page-ms-of="answer.pageMsOf" />
+    <p v-if="incidents.length > incidentLimit" class="secondary">
+      {{ formatCount(incidents.length - incidentLimit) }} more match.
+      <button type="button" class="link" @click="incidentLimit += moreIncidents">Show more</button>
+    </p>
+  </section>
   <section v-if="metrics.length > 0" class="panel padded" data-testid="matching-metrics">
     <h2>Matching metrics</h2>
     <ul class="entries">
       <li v-for="{ name, title, address, labels, machines } in metrics.slice(0, maxMetrics)" :key="name">
         <span class="what"
-          ><MetricLink :address="address">{{ title }}</MetricLink> <span class="secondary">{{ labels }}</span></span
+          ><MetricLink data-match :address="address">{{ title }}</MetricLink>
+          <span class="secondary">{{ labels }}</span></span
         >
         <span class="secondary">{{ machines }}</span>
       </li>
@@ -60,9 +63,5 @@ defineExpose({
         {{ formatCount(metrics.length - maxMetrics) }} more match. Add a word to the search.
       </li>
     </ul>
-  </section>
-  <section v-if="answer !== null && incidents.length > 0" class="panel padded" data-testid="search-results">
-    <h2>Matching incidents</h2>
-    <IncidentRows :incidents="incidents" :page-ms-of="answer.pageMsOf" />
   </section>
 </template>

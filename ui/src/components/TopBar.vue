@@ -10,7 +10,9 @@ import NodeName from './NodeName.vue';
 import PageLink from './PageLink.vue';
 import SignIn from './SignIn.vue';
 
-/** `leave` moves from the search to the machines, and `open` opens the first match. */
+/** The timeline has its own button that returns to the present. */
+defineProps<{ hasTimeline: boolean }>();
+/** `leave` moves from the search to the matches, and `open` opens the first match. */
 const emit = defineEmits<{ leave: []; open: [] }>();
 const network = useNetwork();
 const page = usePage();
@@ -32,7 +34,7 @@ const live = computed(() => {
     return { state, text: state.replace('-', ' '), title: detail ?? 'Updates arrive continuously' };
   if (network.isLoading.value) return { state: 'past', text: 'loading', title: 'The past state is being loaded' };
   const ago = formatSpan((network.nowMs.value - network.shownMs.value) / 1_000);
-  return { state: 'past', text: `${ago} ago`, title: 'This is a past state. Press “Live” in the timeline to return.' };
+  return { state: 'past', text: `${ago} ago`, title: 'This is a past state' };
 });
 
 const choices = computed(() =>
@@ -121,6 +123,9 @@ const theme = computed(() => themes[page.theme]);
         :role="live.state === 'past' ? undefined : 'status'"
         >{{ live.text }}</span
       >
+      <button v-if="page.pastMs !== null && !hasTimeline" type="button" class="button" @click="page.pastMs = null">
+        Live
+      </button>
       <SignIn />
       <button
         type="button"

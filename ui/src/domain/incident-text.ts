@@ -21,8 +21,9 @@ export function describeDuration({ durationSeconds, outcome }: IncidentInfo): st
 }
 
 /** Returns the text in which a search looks for an incident. */
-export function wordsOfIncident({ title, cause, victims }: WholeIncident): string {
-  return [title, cause.finding.cause, ...[cause, ...victims].map(({ finding }) => describeFinding(finding))].join(' ');
+export function wordsOfIncident({ id, title, cause, victims }: WholeIncident): string {
+  const members = [cause, ...victims].map((member) => `${member.id} ${describeFinding(member.finding)}`);
+  return [id, title, cause.finding.cause, ...members].join(' ');
 }
 
 export function hasWords(text: string, search: string): boolean {

@@ -17,7 +17,7 @@ const affectedOf = ({ cause, victims }: WholeIncident): string => joinIncident(c
     <li v-for="incident in incidents" :key="incident.id" data-testid="incident-row">
       <span class="what">
         <SeverityIcon :severity="incident.isQuiet ? 'info' : incident.severity" />
-        <IncidentLink :incident="incident.id"
+        <IncidentLink data-match :incident="incident.id"
           ><span class="visually-hidden">{{ incident.severity }}: </span>{{ printable(incident.title) }}</IncidentLink
         >
       </span>
