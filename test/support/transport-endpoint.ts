@@ -82,6 +82,7 @@ const openers = {
 export interface EndpointOptions {
   readonly endOfTrust?: (chain: readonly Uint8Array[]) => number | null;
   readonly host?: string;
+  readonly watchesPorts?: boolean;
   /** By default QUIC, if there is any. */
   readonly protocol?: Protocol;
 }
@@ -100,6 +101,7 @@ export async function openEndpoint(
     certificates: typeof credentials === 'function' ? credentials : () => credentials,
     trustedUntilMs: options.endOfTrust ?? (() => Number.POSITIVE_INFINITY),
     listener: listener,
+    watchesPorts: options.watchesPorts,
   });
   return { transport, listener };
 }

@@ -31,8 +31,11 @@ export interface PeerCertificate {
   readonly uri: string;
 }
 
-/** `violation`: the transport closed the connection because the peer violated the protocol. `lost`: the peer no longer answers. */
-export type ConnectionEndCause = 'violation' | 'lost';
+/** `lost`: the peer no longer answers. `refused`: its machine has also answered that its port is closed (PROTOCOL 2.9). */
+export type PeerLoss = 'lost' | 'refused';
+
+/** `violation`: the transport closed the connection because the peer violated the protocol. */
+export type ConnectionEndCause = 'violation' | PeerLoss;
 
 export interface SubmittedRecord {
   readonly kind: number;

@@ -223,6 +223,10 @@ export const limits = {
   failurePeriods: 7,
   /** From suspect to failed, if peers reported the loss. Not in periods, since the origin may have a longer interval. */
   refutationTimeoutMs: 4_000,
+  /** From suspect to failed at a program, if two peers reported a closed port. With `lossReportGraceMs`, above `refutationPauseMs`. */
+  refusalTimeoutMs: 2_000,
+  /** Minimum from the first report of a closed port until a node considers the member failed: as long as silence would take. */
+  restartGraceMs: 8_000,
   /** From suspect to failed, if an idle origin has not answered a roll call. */
   rollCallTimeoutMs: 3_000,
   /** From when peers have reported an origin lost until it is suspect. */
@@ -393,7 +397,7 @@ export const limits = {
   /** How long a batch of events may be missing before it is requested. */
   eventReorderMs: 100,
   /** A missing batch counts as a gap after this many requests without progress. */
-  maxEventRequests: 20,
+  maxEventRequests: 8,
   /** Maximum size of the logged batches of one origin in the answer to one graft. */
   maxEventRepairBytes: 65_536,
 } as const;

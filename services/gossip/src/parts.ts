@@ -14,7 +14,7 @@ import { WatchedNodes } from './dissemination/watched-nodes.js';
 import { kinds } from './format/bundle.js';
 import type { NodeId } from './format/bytes.js';
 import { decodeMessage } from './format/codec.js';
-import type { RevokedIds } from './input.js';
+import type { PeerLoss, RevokedIds } from './input.js';
 import { ConnectionManager, peerCloseCodes } from './membership/connection-manager.js';
 import { Dismissals } from './membership/dismissals.js';
 import { FailureDetector } from './membership/failure-detector.js';
@@ -195,12 +195,12 @@ export class Parts {
     if (config.isIdleEnabled === true && origins.all().some(({ isSelf }) => !isSelf)) this.watchedNodes.askForSamples();
   }
 
-  #onPeerDown(peer: PeerConnection, isLost: boolean): void {
+  #onPeerDown(peer: PeerConnection, loss: PeerLoss | null): void {
     if (this.context.peers.connected().length === 0) this.idleMode.onJoining();
     this.idleMode.onEvent();
     this.tree.onPeerDown(peer);
-    this.overlay.onPeerDown(peer, isLost);
-    if (isLost && peer.id !== null) this.lostPeers.onLost(peer.id);
+    this.overlay.onPeerDown(peer, loss !== null);
+    if (loss !== null && peer.id !== null) this.lostPeers.onLost(peer.id, loss);
   }
 
   /** The origin stays expected, and fails unless it shows a trusted credential (PROTOCOL 5.9). */

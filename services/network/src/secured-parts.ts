@@ -17,7 +17,7 @@ import type { TransportOptions } from './transport/transport.js';
 /** The parts of the driver that need the key of the node or its certificates. */
 export type SecuredParts = Pick<DriverOptions, 'openTransport' | 'sign' | 'verifySignature' | 'verifyCredential'>;
 
-export interface SecuredBase extends Pick<TransportOptions, 'reclaimMemory'> {
+export interface SecuredBase extends Pick<TransportOptions, 'reclaimMemory' | 'watchesPorts'> {
   readonly settings: NetworkSettings;
   readonly identity: Identity;
   /** What the user must change if the address cannot be used. */
@@ -26,7 +26,7 @@ export interface SecuredBase extends Pick<TransportOptions, 'reclaimMemory'> {
 
 /** Uses the real sockets, the real key, and real checks of signatures and certificates. */
 export function securedParts(
-  { settings, identity, reclaimMemory, listenSetting = 'STARLING_LISTEN' }: SecuredBase,
+  { settings, identity, reclaimMemory, watchesPorts, listenSetting = 'STARLING_LISTEN' }: SecuredBase,
   certificates: CertificateSource,
   revoked: RevocationFilter,
 ): SecuredParts {
@@ -45,6 +45,7 @@ export function securedParts(
             isRevoked: (leaf) => revoked.hasLeaf(leaf),
             listener,
             reclaimMemory,
+            watchesPorts,
           },
           settings.transport,
         ),

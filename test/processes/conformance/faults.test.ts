@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { transportLimits } from '../../../services/network/src/transport/transport-limits.js';
 import { eventually } from '../../support/eventually.js';
 import { credentialsOf, leafUri, type Protocol, type TransportEndpoint } from '../../support/transport-endpoint.js';
-import { sharedTestAuthority, closeAfterTest, openHonestEndpoint, requireQuic } from './endpoints.js';
+import { sharedTestAuthority, closeAfterTest, openHonestEndpoint, openTestEndpoint, requireQuic } from './endpoints.js';
 import { openUdpRelay, type RelayFaults } from './udp-relay.js';
 
 requireQuic();
@@ -106,13 +106,17 @@ describe('over a network that', () => {
 
 describe('a connection to a peer', () => {
   /** Starts a peer in its own process and connects it to a new local endpoint. */
-  async function peerProcess(protocol: Protocol = 'QUIC'): Promise<{
+  async function peerProcess(
+    protocol: Protocol = 'QUIC',
+    watchesPorts = false,
+  ): Promise<{
     readonly ours: TransportEndpoint;
     readonly child: ChildProcess;
     readonly reports: unknown[];
   }> {
     const authority = await sharedTestAuthority();
-    const ours = await openHonestEndpoint(protocol);
+    const credentials = credentialsOf(await authority.issue([leafUri()]), authority);
+    const ours = await openTestEndpoint(credentials, { protocol, watchesPorts });
     const child = fork(new URL('peer-process.mjs', import.meta.url), {
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
       execArgv: [],
@@ -145,6 +149,19 @@ describe('a connection to a peer', () => {
       expect(ours.transport.gauges().connections).toBeLessThanOrEqual(1);
     },
   );
+
+  it.each([
+    ['SIGKILL', 'refused'],
+    ['SIGSTOP', 'lost'],
+  ] as const)('whose port is watched ends after %s as %s', async (signal, cause) => {
+    const { ours, child } = await peerProcess('QUIC', true);
+    const testedAtMs = performance.now() + transportLimits.portTestMs;
+    await eventually('the first test of the port is over', () => performance.now() > testedAtMs);
+    child.kill(signal);
+    expect(await eventually('the connection is dropped', () => ours.listener.closed[0], 12_000)).toMatchObject({
+      cause,
+    });
+  });
 
   it('closes when the process is suspended, and the process notices when it resumes', async () => {
     const { ours, child, reports } = await peerProcess();

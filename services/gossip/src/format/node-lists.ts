@@ -28,7 +28,12 @@ export function encodeBundleReferences(references: readonly BundleReference[]): 
 
 /** Null for invalid bytes. */
 export function decodeBundleReferences(payload: Uint8Array): BundleReference[] | null {
-  return decodeNodes(payload, limits.maxDismissals, (nodeId, reader) => ({
+  return readBundleReferences(new Reader(payload));
+}
+
+/** Null for invalid bytes. */
+export function readBundleReferences(reader: Reader): BundleReference[] | null {
+  return readNodes(reader, limits.maxDismissals, (nodeId) => ({
     nodeId,
     incarnation: reader.varint(),
     sequence: reader.varint(),
@@ -44,19 +49,14 @@ export function encodeNodeIds(ids: readonly NodeId[]): Uint8Array {
 
 /** Null for invalid bytes. */
 export function decodeNodeIds(payload: Uint8Array): NodeId[] | null {
-  return decodeNodes(payload, limits.maxNodeIds, (nodeId) => nodeId);
+  return readNodes(new Reader(payload), limits.maxNodeIds, (nodeId) => nodeId);
 }
 
 function bytesOf(id: NodeId): Uint8Array {
   return fromHex(id) ?? new Uint8Array(nodeIdBytes);
 }
 
-function decodeNodes<T>(
-  payload: Uint8Array,
-  maxNodes: number,
-  readNode: (id: NodeId, reader: Reader) => T,
-): T[] | null {
-  const reader = new Reader(payload);
+function readNodes<T>(reader: Reader, maxNodes: number, readNode: (id: NodeId) => T): T[] | null {
   const count = reader.u8();
   if (count > maxNodes) return null;
   const nodes: T[] = [];
@@ -65,7 +65,7 @@ function decodeNodes<T>(
     const id = reader.bytes(nodeIdBytes);
     if (previous !== null && compareBytes(previous, id) >= 0) return null;
     previous = id;
-    nodes.push(readNode(toHex(id), reader));
+    nodes.push(readNode(toHex(id)));
   }
   return reader.failed ? null : nodes;
 }

@@ -8,7 +8,7 @@ import type { CredentialFacts, CredentialVerdict } from '../format/credential.js
 import type { Address, Hello, Message, Proof } from '../format/message.js';
 import { signingInput } from '../format/signature.js';
 import { parseSpiffeId } from '../format/spiffe-id.js';
-import type { Input, PeerCertificate } from '../input.js';
+import type { Input, PeerCertificate, PeerLoss } from '../input.js';
 import { limits } from '../limits.js';
 import type { Outbox } from '../dissemination/outbox.js';
 import type { Context } from '../state/context.js';
@@ -25,8 +25,8 @@ export interface ConnectionManagerListener {
   /** Nothing is verified yet. */
   onHello(address: Address, nodeId: NodeId, incarnation: number): void;
   onPeerUp(peer: PeerConnection): void;
-  /** The peer is no longer in the table. `isLost`: it no longer answered. */
-  onPeerDown(peer: PeerConnection, isLost: boolean): void;
+  /** The peer is no longer in the table. `loss` is null if either end has closed the connection on purpose. */
+  onPeerDown(peer: PeerConnection, loss: PeerLoss | null): void;
   /** Returns whether the leaf already belongs to another node (PROTOCOL 3.4). */
   reportLeafReuse(facts: CredentialFacts): boolean;
   /** A connection whose credential was admitted has ended. */
@@ -202,10 +202,10 @@ export class ConnectionManager {
     const peer = this.#context.peers.get(connection);
     if (peer === undefined) return;
     if (cause === 'violation') return this.refuse(peer, reason);
-    this.#remove(peer, reason, cause === 'lost');
+    this.#remove(peer, reason, cause);
   }
 
-  #remove(peer: PeerConnection, reason: string, isLost = false): void {
+  #remove(peer: PeerConnection, reason: string, loss: PeerLoss | null = null): void {
     const wasConnected = peer.phase === 'connected';
     peer.phase = 'closed';
     this.#context.peers.remove(peer);
@@ -217,9 +217,9 @@ export class ConnectionManager {
       connection: peer.connection,
       peer: peer.id ?? '',
       reason,
-      ...(isLost && { isLost }),
+      ...(loss !== null && { isLost: true }),
     });
-    this.#listener.onPeerDown(peer, isLost);
+    this.#listener.onPeerDown(peer, loss);
     // Origins may refer to a closed connection for a long time, and must not keep its address in memory.
     peer.address = '';
   }

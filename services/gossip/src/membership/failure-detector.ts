@@ -12,6 +12,7 @@ import type { Context } from '../state/context.js';
 import type { Origin } from '../state/origin.js';
 import type { StoredBundle } from '../state/stored-bundle.js';
 import { compareLossReport } from './lost-peers.js';
+import { earliestFailureAfterRefusalMs, failsEarly, noteRefusal } from './refusals.js';
 import { isGoneReplica, noteReplica } from './replicas.js';
 import { UnheardMembers } from './unheard-members.js';
 
@@ -93,6 +94,7 @@ export class FailureDetector {
     if (stored.bundle.sequence !== origin.sequence) return;
     origin.heartbeatCreatedAtMs = stored.createdAtMs;
     origin.awaitsRollCallAnswer = false;
+    origin.refusedAtMs = null;
     origin.excusedStallMs = 0;
     if (stored.bundle.has(kinds.farewell)) {
       origin.deadlineMs =
@@ -168,6 +170,7 @@ export class FailureDetector {
   onReportedLost(origin: Origin, reporter: NodeId): void {
     if (!origin.lossReporters.includes(reporter))
       origin.lossReporters = [...origin.lossReporters, reporter].slice(-limits.maxLossReporters);
+    noteRefusal(this.#context, origin, reporter);
     this.#applyLossReports(origin);
   }
 
@@ -181,7 +184,7 @@ export class FailureDetector {
       return timers.setNoLaterThan('refute', Math.max(earliestMs, nowMs + limits.refutationDelayMs));
     }
     // Most refutations arrive within this time, so the suspicion is never reported.
-    const waitMs = origin.state === 'alive' ? limits.lossReportGraceMs : limits.refutationTimeoutMs;
+    const waitMs = origin.state === 'alive' ? limits.lossReportGraceMs : this.#suspicionMs(origin);
     origin.deadlineMs = Math.min(origin.deadlineMs, nowMs + waitMs);
   }
 
@@ -311,7 +314,10 @@ export class FailureDetector {
   /** Moves the origin to its next state (PROTOCOL 8.3). */
   #onDeadline(origin: Origin): void {
     const { nowMs, protocolPeriodMs } = this.#context;
-    const earliestFailureMs = this.#cutOffAtMs + limits.minSuspectPeriods * protocolPeriodMs;
+    const earliestFailureMs = Math.max(
+      this.#cutOffAtMs + limits.minSuspectPeriods * protocolPeriodMs,
+      earliestFailureAfterRefusalMs(this.#context, origin),
+    );
     switch (origin.state) {
       case 'alive':
         if (nowMs < this.#graceUntilMs) {
@@ -324,7 +330,7 @@ export class FailureDetector {
         // `minSuspectPeriods` from now, since a peer may have given a false age.
         origin.deadlineMs = Math.max(
           origin.deadlineMs + this.#suspicionMs(origin),
-          nowMs + limits.minSuspectPeriods * protocolPeriodMs,
+          nowMs + (failsEarly(this.#context, origin) ? 0 : limits.minSuspectPeriods * protocolPeriodMs),
         );
         return;
       case null:
@@ -349,6 +355,7 @@ export class FailureDetector {
 
   /** From suspect to failed. */
   #suspicionMs(origin: Origin): number {
+    if (failsEarly(this.#context, origin)) return limits.refusalTimeoutMs;
     if (this.isReportedLost(origin)) return limits.refutationTimeoutMs;
     return origin.awaitsRollCallAnswer
       ? this.#rollCallTimeoutMs

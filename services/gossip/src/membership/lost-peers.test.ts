@@ -10,7 +10,10 @@ import {
   toyKey,
 } from '../../../../test/support/core-rig.js';
 import { kinds } from '../format/bundle.js';
+import { decodeLostPeers, encodeLostPeers } from '../format/lost-peers.js';
+import { modeLabel } from '../format/member-mode.js';
 import { decodeBundleReferences } from '../format/node-lists.js';
+import { limits } from '../limits.js';
 
 /** The peers named by the newest record of the core. */
 function lostPeersOf(rig: CoreRig): string[] {
@@ -93,4 +96,63 @@ it('lets a node live whose loss is no longer reported', () => {
   report([], 3);
   rig.advance(20_000);
   expect(states()).toEqual(['alive', 'suspect']);
+});
+
+it('says which peers have a closed port, in a record that a reader of plain references accepts', () => {
+  const rig = new CoreRig();
+  const [refusing, silent, other] = [1, 2, 3].map((i) => toyKey(17, i)) as [ToyKey, ToyKey, ToyKey];
+  rig.connect(other);
+  for (const [key, cause] of [
+    [refusing, 'refused'],
+    [silent, 'lost'],
+  ] as const) {
+    const connection = rig.connect(key);
+    rig.push(connection, [firstBundleOf(key)]);
+    rig.feed({ type: 'connection-closed', connection, reason: 'no answer', cause });
+  }
+  rig.advance(1_000);
+  expect(lostPeersOf(rig)).toEqual([refusing.id, silent.id].sort());
+  const payload = rig.engine.bundlesOf(rig.key.id)[0]?.bundle.payload(kinds.lostPeers) ?? new Uint8Array();
+  expect(decodeLostPeers(payload)?.filter(({ isRefused }) => isRefused)).toMatchObject([{ nodeId: refusing.id }]);
+});
+
+/** Returns the state of a member in each second after two peers have reported its loss. */
+function statesAfterReports(labels: Record<string, string>, refusals: readonly boolean[], refutesAfterSeconds = 100) {
+  const rig = new CoreRig({ labels });
+  const connection = rig.connect(toyKey(18, 1));
+  const [lost, ...reporters] = [2, 3, 4].map((i) => toyKey(18, i)) as [ToyKey, ToyKey, ToyKey];
+  const publish = (sequence: number) =>
+    rig.push(connection, [bundleOf(lost, { sequence, lifetimeMs: 100_000, records: [sampleRecord()] })]);
+  rig.push(
+    connection,
+    [lost, ...reporters].map((key) => firstBundleOf(key)),
+  );
+  publish(2);
+  const named = { nodeId: lost.id, incarnation: 1, sequence: 2 };
+  reporters.forEach((key, i) => {
+    const payload = encodeLostPeers([{ ...named, isRefused: refusals[i] === true }]);
+    const records = [{ kind: kinds.lostPeers, payload }];
+    rig.push(connection, [bundleOf(key, { sequence: 2, lifetimeMs: 100_000, records })]);
+  });
+  return Array.from({ length: 9 }, (_, second) => {
+    if (second === refutesAfterSeconds) publish(3);
+    rig.advance(1_000);
+    return rig.all('member-changed').findLast(({ origin }) => origin === lost.id)?.state;
+  });
+}
+
+const program = { [modeLabel]: 'library' };
+
+it.each([
+  ['a program', 'two closed ports', 3, program, [true, true]],
+  ['a program', 'one closed port', 5, program, [true, false]],
+  ['a node', 'silence', 5, {}, [false, false]],
+  ['a node', 'a closed port', 8, {}, [true, false]],
+])('%s that gets reports of %s sees the failure after %d s', (_, __, seconds, labels, refusals) => {
+  expect(statesAfterReports(labels, refusals).indexOf('failed') + 1).toBe(seconds);
+});
+
+it('a member refutes false reports of its closed port', () => {
+  const states = statesAfterReports(program, [true, true], limits.refutationPauseMs / 1_000);
+  expect(new Set(states)).toEqual(new Set(['suspect', 'alive']));
 });

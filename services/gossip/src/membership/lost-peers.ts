@@ -4,7 +4,8 @@
  */
 import { kinds } from '../format/bundle.js';
 import type { NodeId } from '../format/bytes.js';
-import { decodeBundleReferences, type BundleReference, encodeBundleReferences } from '../format/node-lists.js';
+import { decodeLostPeers, encodeLostPeers, type LostPeer } from '../format/lost-peers.js';
+import type { PeerLoss } from '../input.js';
 import { limits } from '../limits.js';
 import { BoundedMap } from '../state/bounded-map.js';
 import type { Context } from '../state/context.js';
@@ -26,8 +27,8 @@ export interface LostPeersListener {
 export class LostPeers {
   readonly #context: Context;
   readonly #listener: LostPeersListener;
-  /** When the connection to each ended. Removed when it returns, publishes again, leaves or is archived. */
-  readonly #lost = new BoundedMap<NodeId, number>(limits.maxLostPeers);
+  /** When and how the connection to each peer ended. Removed when it returns, publishes again, leaves or is archived. */
+  readonly #lost = new BoundedMap<NodeId, { readonly atMs: number; readonly loss: PeerLoss }>(limits.maxLostPeers);
   #publishedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(context: Context, listener: LostPeersListener) {
@@ -36,9 +37,9 @@ export class LostPeers {
   }
 
   /** A peer no longer answers. */
-  onLost(peer: NodeId): void {
+  onLost(peer: NodeId, loss: PeerLoss): void {
     const { nowMs, timers, slowdownDelayMs } = this.#context;
-    this.#lost.set(peer, nowMs);
+    this.#lost.set(peer, { atMs: nowMs, loss });
     // Machines often fail together, and one record names them all.
     const atMs = Math.max(nowMs + limits.lostPeersDelayMs, this.#publishedAtMs + limits.lostPeersIntervalMs);
     // A slowed node may have caused the loss itself, and its report would make all nodes answer a roll call.
@@ -58,16 +59,22 @@ export class LostPeers {
   /** The record of the peers that are still lost. */
   payload(): Uint8Array {
     const { origins, peers } = this.#context;
-    const reported: BundleReference[] = [];
-    for (const [id, lostAtMs] of this.#lost) {
+    const reported: LostPeer[] = [];
+    for (const [id, { atMs, loss }] of this.#lost) {
       const origin = origins.get(id);
       const isGone = origin === undefined || origin.state === 'left' || origin.isArchived;
       // If the lost peer has published since then, only the connection was lost.
-      const isAlive = (origin?.heartbeatCreatedAtMs ?? 0) > lostAtMs + limits.lostPeersDelayMs;
+      const isAlive = (origin?.heartbeatCreatedAtMs ?? 0) > atMs + limits.lostPeersDelayMs;
       if (isGone || isAlive || peers.findConnected(id) !== undefined) this.#lost.delete(id);
-      else reported.push({ nodeId: id, incarnation: origin.incarnation, sequence: origin.sequence });
+      else
+        reported.push({
+          nodeId: id,
+          incarnation: origin.incarnation,
+          sequence: origin.sequence,
+          isRefused: loss === 'refused',
+        });
     }
-    return encodeBundleReferences(reported);
+    return encodeLostPeers(reported);
   }
 
   /** Handles the record in a merged bundle of this reporter, if it has one. */
@@ -97,7 +104,13 @@ export function compareLossReport(reporter: Origin, lost: Origin): number | null
   return report === undefined ? null : report.incarnation - lost.incarnation || report.sequence - lost.sequence;
 }
 
-export function lostPeersOf(reporter: Origin): readonly BundleReference[] {
+/** Whether the present record of the reporter says that the port was closed after the newest bundle of the lost node. */
+export function reportsRefusal(reporter: Origin, lost: Origin): boolean {
+  const isRefused = lostPeersOf(reporter).some((peer) => peer.nodeId === lost.id && peer.isRefused);
+  return isRefused && reporter.state === 'alive' && compareLossReport(reporter, lost) === 0;
+}
+
+export function lostPeersOf(reporter: Origin): readonly LostPeer[] {
   const payload = reporter.currentBundle(kinds.lostPeers)?.bundle.payload(kinds.lostPeers);
-  return ((payload && decodeBundleReferences(payload)) ?? []).slice(0, limits.maxLostPeers);
+  return (payload && decodeLostPeers(payload)) ?? [];
 }

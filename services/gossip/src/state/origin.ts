@@ -88,6 +88,8 @@ export class Origin {
   heartbeatCreatedAtMs = 0;
   /** Whose records name it as a lost peer. Replaced, never changed. */
   lossReporters: readonly NodeId[] = nobody;
+  /** When a peer first reported a closed port of the origin. Null if the origin has published since. */
+  refusedAtMs: number | null = null;
   /** The origin was idle at a roll call, and has published nothing since (PROTOCOL 8.16). */
   awaitsRollCallAnswer = false;
   /** When the failure detector changes its state unless a heartbeat arrives. */

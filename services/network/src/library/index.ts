@@ -116,7 +116,13 @@ async function openResources(options: ResourceOptions): Promise<MemberResources>
     certificates,
     securedParts: (revoked) =>
       securedParts(
-        { settings, identity, reclaimMemory: requestIncrementalCollection, listenSetting: 'the option listen' },
+        {
+          settings,
+          identity,
+          reclaimMemory: requestIncrementalCollection,
+          watchesPorts: true,
+          listenSetting: 'the option listen',
+        },
         certificates,
         revoked,
       ),

@@ -8,6 +8,7 @@ import { systemScheduler } from '../clock.js';
 import { requestCollection, residentBytes, residentLimitBytes } from './native-memory.js';
 import type { QuicConnection } from './quic-connection.js';
 import { authenticatePeer } from './peer-authentication.js';
+import { PortWatch, testPort } from './port-watch.js';
 import {
   closeReasons,
   type IncrementCounter,
@@ -28,7 +29,7 @@ const packet = Buffer.alloc(transportLimits.payloadBytes);
 
 export interface ConnectionLoopOptions extends Pick<
   TransportOptions,
-  'cluster' | 'trustedUntilMs' | 'isRevoked' | 'listener' | 'reclaimMemory'
+  'host' | 'cluster' | 'trustedUntilMs' | 'isRevoked' | 'listener' | 'reclaimMemory' | 'watchesPorts'
 > {
   /** Oldest first. */
   readonly connections: ReadonlyMap<ConnectionId, QuicConnection>;
@@ -218,6 +219,7 @@ export class ConnectionLoop {
     connection.expiresAtMs = peer.value.expiresAtMs;
     connection.maxDatagramBytes = Math.min(connection.maxDatagramBytes, native.dgramMaxWritableLen() ?? 0);
     this.#options.count('handshakes');
+    if (this.#options.watchesPorts === true) this.#watchPort(connection);
     listener.onOpened({
       connection: connection.id,
       direction: options.direction,
@@ -226,6 +228,17 @@ export class ConnectionLoop {
       peer: peer.value.certificate,
       maxDatagramBytes: connection.maxDatagramBytes,
     });
+  }
+
+  #watchPort(connection: QuicConnection): void {
+    const onClosed = (): void => {
+      // A peer that has answered meanwhile is not behind the port that refused.
+      if (connection.phase !== 'open' || connection.answerDeadline.atMs === Number.POSITIVE_INFINITY) return;
+      this.#options.count('connections_closed_unanswered');
+      connection.isPortClosed = true;
+      this.close(connection, transportCloseCodes.expired, closeReasons.portClosed);
+    };
+    connection.portWatch = new PortWatch(() => testPort(connection.options.remote, this.#options.host), onClosed);
   }
 
   /** Removes a connection that has ended, and sets the deadline of a connection that has not. */
@@ -301,7 +314,10 @@ export class ConnectionLoop {
         continue;
       }
       // The library is about to send a probe for packets that were not acknowledged.
-      if (connection.native.timeout() === 0) connection.expectAnswer();
+      if (connection.native.timeout() === 0) {
+        connection.expectAnswer();
+        connection.portWatch?.onOverdue();
+      }
       connection.native.onTimeout();
       if (connection.expiresAtMs <= nowMs) {
         if (connection.phase === 'closing') this.remove(connection);

@@ -6,6 +6,7 @@ import { limits, type Channel, type ConnectionEndCause, untilTickMs } from '@sta
 import type { HostPort, LinkReading, PacketCount } from '@starling/runtime';
 import { BaseConnection, type ConnectionOptions } from './base-connection.js';
 import { Echo, increaseOf, isEcho, RecentLoss } from './echo.js';
+import type { PortWatch } from './port-watch.js';
 import type { NativeConnection } from './quiche.js';
 import { StreamAssembly } from './stream-assembly.js';
 import { isRejectionCode, readPeerReason, unanswered } from './transport.js';
@@ -38,6 +39,9 @@ export class QuicConnection extends BaseConnection<QuicConnectionOptions> {
   useReserveAtMs = Number.POSITIVE_INFINITY;
   /** The earliest of all deadlines, including the library's deadline. */
   deadlineMs = 0;
+  portWatch: PortWatch | null = null;
+  /** Set if the peer's machine has answered that the peer's port is closed. */
+  isPortClosed = false;
   handshakeBytes = 0;
   handshakePackets = 0;
   maxDatagramBytes: number = transportLimits.payloadBytes - transportLimits.datagramOverheadBytes;
@@ -322,6 +326,7 @@ export class QuicConnection extends BaseConnection<QuicConnectionOptions> {
   }
 
   override get endCause(): ConnectionEndCause | null {
+    if (this.isPortClosed) return 'refused';
     return super.endCause ?? (this.#closeReason === '' && this.native.isTimedOut() ? 'lost' : null);
   }
 

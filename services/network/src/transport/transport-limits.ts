@@ -27,6 +27,8 @@ export const transportLimits = {
   maxDiallerKeepAliveMs: 2_600,
   /** Replaces `unansweredMs` for a PING, so that a dead peer is noticed after about 6 s. As many repetitions fit into this time. */
   unansweredPingMs: 3_400,
+  /** How long a test of a peer's port waits for a refusal. */
+  portTestMs: 1_000,
   /** TCP: the interval of pings. */
   tcpPingMs: 2_000,
   /** From the first packet until both certificates are verified. */

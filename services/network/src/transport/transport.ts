@@ -28,6 +28,8 @@ export interface TransportOptions {
   readonly listener: TransportListener;
   /** Has the memory of ended connections freed. By default, the transport forces a major collection (native-memory.ts). */
   readonly reclaimMemory?: (() => void) | undefined;
+  /** Ends a QUIC connection as soon as the port of a silent peer is found closed (port-watch.ts). */
+  readonly watchesPorts?: boolean | undefined;
   /** Numbers the connections, when two transports share a listener. */
   readonly nextId?: () => ConnectionId;
 }
@@ -122,6 +124,7 @@ export const closedWithoutReason = 'closed by the other side';
 
 export const closeReasons = {
   dialUnanswered: `${unanswered} within ${transportLimits.handshakeMs / 1_000} s`,
+  portClosed: `${unanswered}, and its port is closed`,
   lateHandshake: 'the handshake took too long',
   evicted: 'too many handshakes are under way',
   oversized: 'a message is too long',
