@@ -99,6 +99,16 @@ it('an acknowledgement outlasts a window, and can be withdrawn', async () => {
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Critical: shop.*It is no longer acknowledged/)]);
 });
 
+it('a second acknowledgement keeps the comment, and replaces only a comment that its author has seen', async () => {
+  const { fleet } = await startAcknowledgedOutage();
+  const commentAfter = async (query: { comment?: string; replaces?: string }) =>
+    (await fleet.api('acknowledge', { query: { name: 'shop', ...query } })).causes[0]?.acknowledged?.comment;
+  expect(await commentAfter({ comment: 'restoring', replaces: '' })).toBe('restoring');
+  expect(await commentAfter({})).toBe('restoring');
+  await expect(commentAfter({ comment: 'rebooting', replaces: '' })).rejects.toThrow('the comment to "restoring"');
+  expect(await commentAfter({ comment: '', replaces: 'restoring' })).toBe('');
+});
+
 it('a relapse ends an acknowledgement, and is told', async () => {
   const fleet = await Fleet.start({
     machines: hosts(2),

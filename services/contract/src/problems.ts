@@ -18,6 +18,7 @@ export const problems = {
   'unknown-target': { status: 404, title: 'Target not found' },
   'telemetry-only': { status: 404, title: 'Node runs with telemetry only' },
   'ambiguous-name': { status: 409, title: 'Several nodes match' },
+  'edit-conflict': { status: 409, title: 'Changed by somebody else' },
   'not-failed': { status: 409, title: 'Node has not failed' },
   'silence-rejected': { status: 409, title: 'Silence not accepted' },
   'note-rejected': { status: 409, title: 'Note not accepted' },

@@ -14,12 +14,12 @@ export const ackCommand = defineCommand({
   examples: ['ack db-1 --comment "Kim is restoring the backup"', 'ack 3fa2c41d-1798272000'],
   arguments: { name: { help: 'the id of an open incident, or the name of its machine or check', required: true } },
   flags: {
-    comment: { value: 'text', help: 'for the other people on call' },
+    comment: { value: 'text', help: 'for the other people on call; by default the present comment stays' },
     withdraw: { help: 'take the acknowledgement back' },
     ...jsonFlag,
     ...queryFlags,
   },
-  async run({ name, comment = '', withdraw, json, ...target }): Promise<number> {
+  async run({ name, comment, withdraw, json, ...target }): Promise<number> {
     const api = await ApiClient.open(target);
     const answer = await (withdraw
       ? api.ask('withdrawAcknowledgement', { name })

@@ -15,7 +15,14 @@ export const acknowledge = {
       type: 'string',
       description: 'Required: the id of an open incident, its machine or check, or the key of a finding',
     },
-    comment: { type: 'string', description: 'For the other people on call, in at most 256 bytes' },
+    comment: {
+      type: 'string',
+      description: 'For the other people on call, in at most 256 bytes. By default the present comment stays',
+    },
+    replaces: {
+      type: 'string',
+      description: 'The request fails unless this text is still the comment. Empty for none',
+    },
   },
   required: ['name'],
   example: { name: 'db-1', comment: 'restoring the backup' },

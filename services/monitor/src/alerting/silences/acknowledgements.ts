@@ -99,17 +99,29 @@ export class Acknowledgements {
     return findings.map((finding) => marked.get(finding) ?? finding);
   }
 
-  readonly acknowledge: RouteHandlers['acknowledge'] = ({ query: { name = '', comment = '' }, client, person }) => {
+  readonly acknowledge: RouteHandlers['acknowledge'] = ({ query, client, person }) => {
+    const { name = '', replaces } = query;
+    const given = query.comment?.trim();
     const { self, network, findings, log } = this.#context;
-    if (Buffer.byteLength(comment) > maxSilenceTextBytes)
+    if (Buffer.byteLength(given ?? '') > maxSilenceTextBytes)
       throw new ProblemError('malformed-request', `The comment is longer than ${maxSilenceTextBytes} bytes.`);
     const incidents = this.#incidentsNamed(name);
+    const comments = this.#presentComments();
+    for (const { cause } of replaces === undefined ? [] : incidents) {
+      const present = printable(comments.get(cause.key) ?? '');
+      if (present !== replaces && present !== given)
+        throw new ProblemError(
+          'edit-conflict',
+          `Somebody else has changed the comment to "${present}". Nothing was changed.`,
+        );
+    }
     const atMs = this.#networkTimeMs;
     for (const { cause, severity } of incidents) {
+      const comment = given ?? comments.get(cause.key) ?? '';
       const value = {
         isCritical: severity === 'critical',
         atMs,
-        comment: comment.trim(),
+        comment,
         by: self.name,
         client,
         person,
@@ -154,6 +166,13 @@ export class Acknowledgements {
       else if (hasImproved || (expiresAtMs ?? 0) - nowMs < lifetimeMs / 2)
         this.#put({ key, expiresAtMs: nowMs + lifetimeMs, value: next });
     }
+  }
+
+  /** Returns the comments of the acknowledgements in force, by the key of the cause. */
+  #presentComments(): Map<string, string> {
+    const byKey = new Map(this.#current().map(({ entry, value }) => [entry.key, value.comment]));
+    const causes = this.attach(this.#context.findings()).filter(({ acknowledged }) => acknowledged !== undefined);
+    return new Map(causes.map((cause) => [cause.key, byKey.get(entryKeyOf(cause)) ?? '']));
   }
 
   /** The Unix time by the clocks of most nodes. */
