@@ -119,6 +119,22 @@ export function linesOfEdit(edit: Addition, muteSection: string): string[] {
   return [`${section}:`, ...lines.map(printable)];
 }
 
+/**
+ * Says what a removal does to the entries that name the removed entry. Returns null without such entries.
+ * @param removesNeeds false if a person makes the edit by hand
+ */
+export function describeReferences(
+  references: NonNullable<PolicyResponse['references']>,
+  removesNeeds: boolean,
+): string | null {
+  const sentences = references.map(({ from, to, isNeed }) =>
+    isNeed && removesNeeds
+      ? `The ${from} needs the ${to}, and loses that need.`
+      : `The ${from} names the ${to}, and will then refer to nothing. Change the ${from} too.`,
+  );
+  return sentences.length === 0 ? null : printable([...new Set(sentences)].join(' '));
+}
+
 function flagsOf({ where = {}, on = {}, optional, ...fields }: RuleFields): string[] {
   const quote = (pattern: string): string => (/^[\w./:*-]+$/.test(pattern) ? pattern : JSON.stringify(pattern));
   const filters = Object.entries({ where, on }).flatMap(([flag, filter]) =>
@@ -126,7 +142,8 @@ function flagsOf({ where = {}, on = {}, optional, ...fields }: RuleFields): stri
       patterns.map((pattern) => [flag, `${label}=${quote(pattern)}`] as const),
     ),
   );
-  const flags = [...Object.entries(fields), ...filters].flatMap(([flag, value]) =>
+  const values = { ...fields, ...(fields.critical === false && { critical: 'none' }) };
+  const flags = [...Object.entries(values), ...filters].flatMap(([flag, value]) =>
     String(value).startsWith('-') ? `--${flag}=${value}` : [`--${flag}`, String(value)],
   );
   return optional === true ? [...flags, '--optional'] : flags;

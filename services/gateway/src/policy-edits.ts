@@ -16,6 +16,8 @@ const schema = {
   },
 } as const;
 
+const maxWaitingEdits = 16;
+
 export function addPolicyEdits(
   app: FastifyInstance,
   socketPath: string | null | undefined,
@@ -23,6 +25,17 @@ export function addPolicyEdits(
 ): void {
   // A repeated edit sends the policy that was signed first, so that the edit is not made on top of its own result.
   const signedEdits = new RememberedResults<URLSearchParams | null>();
+  // An edit reads the policy only after the node has taken the edit before it. Otherwise the node would refuse one of the two.
+  let previous: Promise<unknown> = Promise.resolve();
+  let waiting = 0;
+  const inTurn = async (work: () => Promise<unknown>): Promise<void> => {
+    if (waiting >= maxWaitingEdits)
+      throw new ProblemError('policy-rejected', 'Too many edits are waiting. Nothing was changed, so try again.');
+    waiting += 1;
+    const done = previous.then(work).finally(() => (waiting -= 1));
+    previous = done.catch(() => undefined);
+    await done;
+  };
   app.post<{ Querystring: { readonly edit?: string } }>(paths.policyEdits, { schema }, async (request, reply) => {
     if (!hasEditor(socketPath))
       throw new ProblemError(
@@ -32,9 +45,12 @@ export function addPolicyEdits(
     const target = targetOf(request);
     const { edit = '{}' } = request.query;
     const identity = identityOf(request.headers, paths.policyEdits, { edit });
-    const query = await signedEdits.once(identity, () => signEdit(socketPath, target, edit));
-    if (query === null) return send(target, paths.policy, 'GET', reply);
-    return send(target, `${paths.policy}?${query.toString()}`, 'POST', reply, idempotencyHeaderOf(request));
+    await inTurn(async () => {
+      const query = await signedEdits.once(identity, () => signEdit(socketPath, target, edit));
+      if (query === null) return send(target, paths.policy, 'GET', reply);
+      return send(target, `${paths.policy}?${query.toString()}`, 'POST', reply, idempotencyHeaderOf(request));
+    });
+    return reply;
   });
 }
 
@@ -45,6 +61,7 @@ async function signEdit(socketPath: string, target: Target, edit: string): Promi
     throw new ProblemError('node-unreachable', `${target.name} did not return its policy. Nothing was changed.`);
   const { source, entry = null, received = null } = policy;
   const answer = await askEditor(socketPath, { edit, source, entry, received });
-  if (!answer.ok) throw new ProblemError('policy-rejected', answer.reason);
+  if (!answer.ok)
+    throw new ProblemError(answer.isConflict === true ? 'edit-conflict' : 'policy-rejected', answer.reason);
   return answer.entry === null ? null : new URLSearchParams({ entry: answer.entry, replaces: received ?? '' });
 }

@@ -87,7 +87,7 @@ export async function applyPolicy(
     return commandExitCodes.done;
   }
   if (before.source === 'file' || before.origin === 'helm') throw policyFileError(before);
-  if (typeof removalWarning === 'string' && !force) await confirm('Apply the file?');
+  if (typeof removalWarning === 'string' && !force) await confirm('Apply the policy?');
   const answer = await awaitConfirmations(
     await signAndSend(planned, api, before, new OperatorFolder(dir)),
     () => api.ask('getPolicy'),

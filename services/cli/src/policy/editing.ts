@@ -1,12 +1,20 @@
 /** Edits the policy in force or a policy file, and applies the result. The commands `check`, `mute` and `rules` share this. */
 import { accessSync, constants } from 'node:fs';
-import { instructionsFor, type PolicyEdit, type PolicyResponse, printable } from '@starling/contract';
+import {
+  describeReferences,
+  instructionsFor,
+  type PolicyEdit,
+  type PolicyResponse,
+  printable,
+} from '@starling/contract';
 import {
   additionsAfterEdit,
   type Item,
+  itemsOfPolicy,
   type Policy,
   policyKind,
   readPolicy,
+  referencesIn,
   unpackPolicy,
 } from '@starling/monitor/policy';
 import type { Result } from '@starling/gossip/format';
@@ -19,7 +27,7 @@ import { OperatorFolder } from '../hosts/operator-folder.js';
 import { verifiedEntries } from '../signed-entries.js';
 import { linePrinter, printResult } from '../terminal.js';
 import { CommandError, commandExitCodes } from '../usage.js';
-import { applyFlags, applyPolicy, policyFileError } from './applying.js';
+import { applyFlags, applyPolicy, type PlannedPolicy, policyFileError } from './applying.js';
 import { describeDifference } from './difference.js';
 import { readPolicyFile } from './policy-file.js';
 import { planFile } from './removed-items.js';
@@ -56,13 +64,23 @@ export async function editPolicy(
   if (!edited.ok) throw new CommandError(`Nothing was changed: ${printable(edited.reason)}.`);
   // An edit that cannot be saved must not be applied either.
   if (file !== undefined && !flags['dry-run']) refuseReadOnlyMount(file);
-  const planned =
+  const planned: PlannedPolicy =
     file === undefined
       ? { policy: edited.value, additions: additionsOfEdit(before.entry, folder, original, edited.value) }
       : await planFile(edited.value, before, flags, original);
-  const exitCode = await applyPolicy(planned, api, before, flags);
+  const removalWarning = planned.removalWarning ?? describeBrokenReferences(original, edited.value);
+  const exitCode = await applyPolicy({ ...planned, removalWarning }, api, before, flags);
   if (file !== undefined && !flags['dry-run']) editTextFile(file, edited.value.text);
   return exitCode;
+}
+
+/** Returns a warning if the edit has removed a check or a rule that other entries name, and otherwise null. */
+function describeBrokenReferences(before: Policy, after: Policy, removesNeeds = true): string | null {
+  const remaining = new Set(itemsOfPolicy(after).map(({ noun, name }) => `${noun} ${name}`));
+  return describeReferences(
+    referencesIn(before).filter(({ to }) => !remaining.has(to)),
+    removesNeeds,
+  );
 }
 
 /** @throws CommandError with the command that makes the edit, or with the reason why the nodes would reject the edit */
@@ -76,7 +94,13 @@ async function refuseEditOfHelm(
   const edited = original.ok ? await edit(original.value) : original;
   if (!edited.ok) throw new CommandError(`Nothing was changed: ${printable(edited.reason)}.`);
   const { lead, text } = instructionsFor(printedEdit, before, 'mutes');
-  throw new CommandError(`This command cannot change the policy from here. ${lead}\n\n${text}`);
+  const warning = original.ok ? describeBrokenReferences(original.value, edited.value, false) : null;
+  const paragraphs = [
+    `This command cannot change the policy from here. ${lead}`,
+    text,
+    ...(warning === null ? [] : [warning]),
+  ];
+  throw new CommandError(paragraphs.join('\n\n'));
 }
 
 /** Returns the policy file of the demo in this folder, if that demo has given the answer. */
@@ -114,7 +138,9 @@ export async function editUnsignedFile(
   const outcome = isDryRun
     ? 'Nothing was changed, because of --dry-run.'
     : `${file} is changed. It takes effect on each node that reads this file.`;
-  for (const line of [...difference, outcome]) linePrinter(json)(printable(line));
+  const warning = describeBrokenReferences(original, edited.value);
+  for (const line of [...difference, ...(warning === null ? [] : [warning]), outcome])
+    linePrinter(json)(printable(line));
   return difference;
 }
 

@@ -89,6 +89,8 @@ it.each<[object, Partial<EditorRequest>, RegExp]>([
   [{ action: 'add-check', name: 'a', url: { url: 'http://db-1/', secret: 'a' } }, {}, /can only add or remove a mute/],
   [{ action: 'add-check', name: 'a', url: 'gopher://db-1/' }, {}, /Nothing was changed/],
   [{ action: 'set-rule', name: 'cpu-busy', fields: { enabled: false } }, {}, /can only add or remove a mute/],
+  [{ action: 'remove-rule', name: 'cpu-busy', seen: 'x' }, {}, /"seen" must be a rule/],
+  [{ action: 'set-rule', name: 'cpu-busy', fields: { above: 0.5 }, seen: null }, {}, /Somebody else was faster/],
   [{ action: 'remove-check', name: 'a' }, {}, /has no check a/],
   [{ action: 'mute', mute: { name: 'all', rule: [] } }, {}, /it needs a "rule"/],
   [{ action: 'unmute', name: 'busy' }, {}, /has no mute busy/],

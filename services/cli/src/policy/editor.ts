@@ -13,8 +13,18 @@ import {
   printable,
   type RuleFields,
   ruleFieldsSchema,
+  ruleSettingSchema,
 } from '@starling/contract';
-import { addCheck, addMute, type Policy, removeCheck, removeMute, removeRule, setRule } from '@starling/monitor/policy';
+import {
+  addCheck,
+  addMute,
+  conflictOf,
+  type Policy,
+  removeCheck,
+  removeMute,
+  removeRule,
+  setRule,
+} from '@starling/monitor/policy';
 import type { Result } from '@starling/gossip/format';
 import { editTextFile } from '../edited-file.js';
 import type { OperatorFolder } from '../hosts/operator-folder.js';
@@ -29,7 +39,10 @@ export type Editor = (request: EditorRequest) => Promise<string | null>;
 const maxRequestLength = 65_536;
 const timeoutMs = 10_000;
 const isMute = compileValidator(muteSchema);
+const isRuleSetting = compileValidator(ruleSettingSchema);
 const hasValidFields = compileValidator(ruleFieldsSchema);
+
+class ConflictError extends CommandError {}
 
 export function applyEdit(policy: Policy, edit: PolicyEdit): Promise<Result<Policy>> {
   if (edit.action === 'mute') return addMute(policy, edit.mute, 'mutes');
@@ -64,19 +77,27 @@ export function fileEditor(path: string): Editor {
   };
 }
 
-async function edited(policy: Policy, { edit }: EditorRequest): Promise<Policy> {
-  const result = await applyEdit(policy, readEdit(edit));
+async function edited(policy: Policy, request: EditorRequest): Promise<Policy> {
+  const edit = readEdit(request.edit);
+  const conflict = conflictOf(policy, edit);
+  if (conflict !== null) throw new ConflictError(`Somebody else was faster, so nothing was changed: ${conflict}.`);
+  const result = await applyEdit(policy, edit);
   if (!result.ok) throw new CommandError(`Nothing was changed: ${printable(result.reason)}.`);
   return result.value;
 }
 
 /** @throws CommandError, SyntaxError */
 function readEdit(text: string): PolicyEdit {
-  const { action, mute, name, url, fields } = (JSON.parse(text) ?? {}) as Readonly<Record<string, unknown>>;
+  const { action, mute, name, url, fields, seen } = (JSON.parse(text) ?? {}) as Readonly<Record<string, unknown>>;
   if (action === 'mute' && isMute(mute)) return { action, mute } as PolicyEdit;
+  const isOfRule = action === 'set-rule' || action === 'remove-rule';
+  const isNewRule = action === 'set-rule' && seen === null;
+  if (seen !== undefined && !isNewRule && !(isOfRule ? isRuleSetting(seen) : typeof seen === 'string'))
+    throw new CommandError('"seen" must be a rule as GET /v1/policy lists it, or the text of a check or a mute.');
   if ((action === 'unmute' || action === 'remove-check' || action === 'remove-rule') && typeof name === 'string')
-    return { action, name };
-  if (action === 'set-rule' && typeof name === 'string' && isRuleFields(fields)) return { action, name, fields };
+    return { action, name, seen } as PolicyEdit;
+  if (action === 'set-rule' && typeof name === 'string' && isRuleFields(fields))
+    return { action, name, fields, seen } as PolicyEdit;
   if (action === 'add-check' && typeof name === 'string' && typeof url === 'string') return { action, name, url };
   throw new CommandError('The web UI can only add or remove a mute, a rule, or a check that is only a URL.');
 }
@@ -96,7 +117,7 @@ export async function serveEditor(path: string, group: number | null, editor: Ed
     try {
       return { ok: true, entry: await editor(JSON.parse(text) as EditorRequest) };
     } catch (error) {
-      return { ok: false, reason: printable((error as Error).message) };
+      return { ok: false, reason: printable((error as Error).message), isConflict: error instanceof ConflictError };
     }
   };
   const accept = (socket: Socket): void => {

@@ -2,31 +2,9 @@ import type { FromSchema } from 'json-schema-to-ts';
 import type { ApiRoute } from '../api-route.js';
 import { object } from '../object-schema.js';
 import { paths } from '../paths.js';
-import { muteSchema } from '../policy-edits.js';
+import { muteSchema, ruleSettingSchema } from '../policy-edits.js';
 import { asOf } from '../schemas/network.js';
 import { nodeId } from '../schemas/node.js';
-
-const ruleSetting = object(
-  {
-    name: { type: 'string' },
-    isBuiltIn: { type: 'boolean' },
-    state: {
-      type: 'string',
-      enum: ['default', 'set', 'off', 'varied'],
-      description: 'What the policy does to the rule. A `varied` rule has several entries, and lists no thresholds',
-    },
-    metric: { type: 'string' },
-    measure: { type: 'string' },
-    above: { type: 'number' },
-    below: { type: 'number' },
-    critical: { type: 'number' },
-    overSeconds: { type: 'number' },
-    scope: { type: 'string', description: 'For people, such as `service=shop/db on role=db`; empty for all series' },
-  },
-  ['metric', 'measure', 'above', 'below', 'critical', 'overSeconds'],
-);
-
-export type RuleSetting = FromSchema<typeof ruleSetting>;
 
 const policyResponse = object(
   {
@@ -74,8 +52,20 @@ const policyResponse = object(
     },
     rules: {
       type: 'array',
-      items: ruleSetting,
+      items: ruleSettingSchema,
       description: 'The rules of the policy, and the default rules with a threshold',
+    },
+    references: {
+      type: 'array',
+      description: 'The entries of the policy that name one of its checks or rules. Absent if none',
+      items: object({
+        from: { type: 'string', description: 'Such as `check shop` or `route ops`' },
+        to: { type: 'string', description: 'Such as `check database`' },
+        isNeed: {
+          type: 'boolean',
+          description: 'True for an item of `needs`, which is removed together with its check',
+        },
+      }),
     },
     lapsedSince: {
       type: 'string',
@@ -93,7 +83,7 @@ const policyResponse = object(
       }),
     },
   },
-  ['helmRelease', 'lapsedSince', 'lost'],
+  ['helmRelease', 'references', 'lapsedSince', 'lost'],
 );
 
 export type PolicyResponse = FromSchema<typeof policyResponse>;

@@ -86,7 +86,7 @@ const gatewayPaths = {
           in: 'query',
           required: true,
           description:
-            'JSON, such as `{"action":"unmute","name":"overloaded-db-1"}`. Other actions: `mute`, `add-check`, `remove-check`',
+            'JSON, such as `{"action":"unmute","name":"overloaded-db-1"}`. Other actions: `mute`, `add-check`, `remove-check`, `set-rule`, `remove-rule`. With `seen`, the rule as `GET /v1/policy` listed it or null for a new rule, an edit that would overwrite another edit fails with `edit-conflict`',
           schema: { type: 'string' },
         },
       ],

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { addCheck, removeCheck, removeRule, setRule } from './editing.js';
 import { validPolicy } from './policy.fixture.js';
+import { referencesIn } from './references.js';
 import { ruleSettingsOf } from './rule-settings.js';
 
 const url = 'https://shop.example';
@@ -23,7 +24,7 @@ it.each([
   ],
 ])('a check is added to %j, and removing it restores the text', async (before, after) => {
   expect(textOf(await addCheck(await validPolicy(before), 'shop', { url }))).toBe(after);
-  expect(textOf(await removeCheck(await validPolicy(after), 'shop')).replace('  }', ' }')).toBe(before);
+  expect(textOf(await removeCheck(await validPolicy(after), 'shop'))).toBe(before);
 });
 
 it.each([
@@ -69,6 +70,7 @@ it.each([
 
 it.each([
   ['{}', 'cpu-busy', { above: 80 }, /For 80 %, write 0\.8/],
+  ['{}', 'cpu-busy', { above: -0.05 }, /-0\.05 is always crossed/],
   ['{}', 'queue', { above: 1 }, /"metric" is missing/],
   ['{}', 'a:b', { metric: 'a', above: 1 }, /the name of a rule has/],
   ['{}', 'overloaded', { metric: 'a', above: 1 }, /built-in finding/],
@@ -79,4 +81,50 @@ it.each([
     ok: false,
     reason: expect.stringMatching(reason),
   });
+});
+
+it.each([
+  ['filesystem-full', 'checks:\n', 'checks:\nrules:\n  filesystem-full: { critical: false }\n'],
+  [
+    'filesystem-full',
+    'rules: { filesystem-full: { critical: 0.99 } }',
+    'rules: { filesystem-full: { critical: false } }',
+  ],
+  [
+    'queue',
+    'rules:\n  queue:\n    metric: a\n    critical: 2\n    above: 1\n',
+    'rules:\n  queue:\n    metric: a\n    above: 1\n',
+  ],
+  ['cpu-busy', 'rules:\n  cpu-busy: { critical: 0.99 }\n', 'rules:\n'],
+])('the critical threshold of %s is cleared in %j', async (name, before, after) => {
+  expect(textOf(await setRule(await validPolicy(before), name, { critical: false }))).toBe(after);
+  const rule = ruleSettingsOf((await validPolicy(after)).rules).find((known) => known.name === name);
+  expect([rule?.above, rule?.critical]).toEqual([expect.any(Number), undefined]);
+});
+
+it.each([
+  ['  a: { url: tcp://a:1, needs: db }\n', '  a: { url: tcp://a:1 }\n'],
+  [
+    '  a:\n    needs:\n    - check:db\n    - db:1\n    url: tcp://a:1\n',
+    '  a:\n    needs: ["db:1"]\n    url: tcp://a:1\n',
+  ],
+  ['  a: &a { url: tcp://a:1, needs: [db] }\n  b: *a\n', '  a: &a { url: tcp://a:1 }\n  b: *a\n'],
+  ['jobs:\n  dump: { needs: [db] } # nightly\n', 'jobs:\n  dump: { needs: [] } # nightly\n'],
+])('a removed check leaves the needs in %j', async (before, after) => {
+  const removed = await removeCheck(await validPolicy(`checks:\n  db: tcp://db:1\n${before}`), 'db');
+  expect(removed).toMatchObject({ value: { text: `checks:\n${after}`, doubts: [] } });
+});
+
+it('the references name each entry that the removal of a check or a rule would affect', async () => {
+  const policy = await validPolicy(`
+checks: { db: tcp://db:1, shop: { url: tcp://shop:1, needs: [db, machine:db] } }
+rules: { queue: { metric: a, above: 1 }, cpu-busy: { above: 0.5 } }
+routes: { ops: { check: db } }
+mutes: { loud: { rule: [queue, cpu-busy, check-slow:shop] } }`);
+  expect(referencesIn(policy)).toEqual([
+    { from: 'check shop', to: 'check db', isNeed: true },
+    { from: 'route ops', to: 'check db', isNeed: false },
+    { from: 'mute loud', to: 'rule queue', isNeed: false },
+    { from: 'mute loud', to: 'check shop', isNeed: false },
+  ]);
 });

@@ -13,9 +13,13 @@ import type { Result } from '@starling/gossip/format';
 import { suggestName } from '@starling/runtime';
 import { getNodeValue } from 'jsonc-parser';
 import { findingKinds } from '../findings/finding-kinds.js';
-import { type DocumentNode, fieldsOf, parseDocument } from './document.js';
+import { rangeOf } from '../rules/rule-doubts.js';
+import { defaultRules, type Rule } from '../rules/rules.js';
+import { type DocumentNode, fieldsOf, itemsOf, parseDocument, textOf } from './document.js';
 import { describeLostItems } from './lost-items.js';
+import { type DeclaredNeed, readNeeds } from './needs.js';
 import { type Policy, readPolicy } from './policy.js';
+import { ruleSettingsOf } from './rule-settings.js';
 import {
   appendProperty,
   endOf,
@@ -25,6 +29,7 @@ import {
   isInBraces,
   lineEndOf,
   removeProperty,
+  replaceValue,
   splice,
 } from './text-edits.js';
 
@@ -40,8 +45,10 @@ export async function addCheck(policy: Policy, name: string, fields: CheckFields
   return addItem(policy, { noun: 'check', name }, Object.keys(fields).length === 1 ? fields.url : fields, 'checks');
 }
 
+/** Also removes the check from the `needs` of the other checks and of the jobs. */
 export async function removeCheck(policy: Policy, name: string): Promise<Result<Policy>> {
-  return removeItem(policy, { noun: 'check', name });
+  const removed = await removeItem(policy, { noun: 'check', name });
+  return removed.ok ? removeNeeds(removed.value, name) : removed;
 }
 
 /** `newSection` is the name of the section to create if the policy has none for mutes. */
@@ -55,7 +62,10 @@ export async function removeMute(policy: Policy, name: string): Promise<Result<P
   return removeItem(policy, { noun: 'mute', name });
 }
 
-/** Adds an entry for a rule, or replaces the given fields of its entry. An edit that would raise `rule-doubtful` fails. */
+/**
+ * Adds an entry for a rule, or replaces the given fields of its entry. An edit that would raise `rule-doubtful`, or
+ * make a rule fire always, fails.
+ */
 export async function setRule(policy: Policy, name: string, fields: RuleFields): Promise<Result<Policy>> {
   const item: Item = { noun: 'rule', name };
   const isKnown = policy.rules.some((known) => known.name === name);
@@ -63,9 +73,25 @@ export async function setRule(policy: Policy, name: string, fields: RuleFields):
     return { ok: false, reason: 'the name of a rule has 1 to 63 letters, digits, dots, hyphens and underscores' };
   if (fields.metric !== undefined && findingKinds.has(name))
     return { ok: false, reason: `${name} is the name of a built-in finding. Give the new rule its own name` };
-  const edited = isKnown ? await changeFields(policy, item, fields) : await addItem(policy, item, fields, 'rules');
-  const doubt = edited.ok ? edited.value.hints.find((hint) => !policy.hints.includes(hint)) : undefined;
-  return doubt !== undefined && isAboutPolicyItem(doubt, `rule ${name}`) ? { ok: false, reason: doubt } : edited;
+  // Only a critical threshold that the entry inherits needs `false`. Any other threshold ends with its field.
+  const { critical, ...others } = fields;
+  const dropsCritical = critical === false && defaultRules[name]?.critical === undefined;
+  const edited = isKnown
+    ? await changeFields(policy, item, dropsCritical ? { ...others, critical: null } : fields)
+    : await addItem(policy, item, dropsCritical ? others : fields, 'rules');
+  if (!edited.ok) return edited;
+  const newDoubt = edited.value.hints.find(
+    (hint) => !policy.hints.includes(hint) && isAboutPolicyItem(hint, `rule ${name}`),
+  );
+  const reason = newDoubt ?? (fields.above === undefined ? null : describeEndlessFiring(edited.value, name));
+  return reason === null ? edited : { ok: false, reason };
+}
+
+function describeEndlessFiring({ rules }: Policy, name: string): string | null {
+  const { metric, measure, above } = ruleSettingsOf(rules).find((rule) => rule.name === name) ?? {};
+  if (metric === undefined || above === undefined) return null;
+  const { min } = rangeOf({ metric, measure, above } as Rule);
+  return above < min ? `rule ${name}: "above": ${above} is always crossed, since no value is below ${min}` : null;
 }
 
 /** A default rule gets its default fields back. */
@@ -81,7 +107,12 @@ export async function copyItem(policy: Policy, item: Item, source: Policy): Prom
   return addItem(policy, item, getNodeValue(entry) as string | object, section);
 }
 
-async function changeFields(policy: Policy, item: Item, fields: RuleFields): Promise<Result<Policy>> {
+/** A field with the value null is removed. */
+async function changeFields(
+  policy: Policy,
+  item: Item,
+  fields: Readonly<Record<string, unknown>>,
+): Promise<Result<Policy>> {
   const { name } = item;
   let { text } = policy;
   for (const [field, value] of Object.entries(fields)) {
@@ -89,10 +120,10 @@ async function changeFields(policy: Policy, item: Item, fields: RuleFields): Pro
     if (entry?.type !== 'object' || fieldsOf(entry).get('enabled')?.value === false)
       return { ok: false, reason: `the rule ${name} is switched off, or is a list. Edit the file by hand` };
     const old = fieldsOf(entry).get(field);
-    text =
-      old === undefined
-        ? appendProperty(text, entry, await formatterOf(text, root)(field, value))
-        : splice(text, old.offset, endOf(text, old), JSON.stringify(value));
+    if (value === null && old !== undefined && entry.children?.length === 1) return removeItem(policy, item);
+    if (value === null) text = removeProperty(text, entry, field);
+    else if (old === undefined) text = appendProperty(text, entry, await formatterOf(text, root)(field, value));
+    else text = splice(text, old.offset, endOf(text, old), JSON.stringify(value));
     if (!(await parseDocument(text)).ok) break;
   }
   const after = await readPolicy(text);
@@ -102,6 +133,40 @@ async function changeFields(policy: Policy, item: Item, fields: RuleFields): Pro
   return difference === null || difference === `differs in rules.${name}`
     ? after
     : { ok: false, reason: `the rule ${name} is part of a YAML anchor. Edit the file by hand` };
+}
+
+async function removeNeeds(policy: Policy, checkName: string): Promise<Result<Policy>> {
+  const isKept = ({ type, name }: DeclaredNeed): boolean => type !== 'check' || name !== checkName;
+  const withoutNeed = ({ checks, jobs }: Policy): object[] =>
+    [...checks, ...jobs].map((item) => ({ ...item, needs: item.needs.filter(isKept) }));
+  let edited = policy;
+  for (const section of ['checks', 'jobs'] as const)
+    for (const { name } of policy[section].filter(({ needs }) => !needs.every(isKept))) {
+      const { text } = edited;
+      const document = await parseDocument(text);
+      const entry = valueAt(document.ok ? document.value : undefined, section, name);
+      const needs = valueAt(entry, 'needs');
+      // Entries that share a YAML anchor lose the need together.
+      if (entry === undefined || needs === undefined) continue;
+      const kept = itemsOf(needs).filter((item) => readNeeds(item).every(isKept));
+      const after = await readPolicy(
+        kept.length === 0 && entry.children?.length !== 1
+          ? removeProperty(text, entry, 'needs')
+          : replaceValue(text, entry, 'needs', kept.map(textOf)),
+      );
+      if (
+        !after.ok ||
+        after.value.errors.length > 0 ||
+        !isDeepStrictEqual(withoutNeed(after.value), withoutNeed(policy))
+      )
+        return { ok: false, reason: `${name} needs the check ${checkName}. Edit the file by hand` };
+      edited = after.value;
+    }
+  return { ok: true, value: edited };
+}
+
+function valueAt(root: DocumentNode | undefined, ...path: readonly string[]): DocumentNode | undefined {
+  return path.reduce((node, name) => (node?.type === 'object' ? fieldsOf(node).get(name) : undefined), root);
 }
 
 async function parseEntry(text: string, item: Item): Promise<{ root: DocumentNode; entry: DocumentNode | undefined }> {

@@ -9,3 +9,5 @@ export { policySchema } from './schema.js';
 export { addCheck, addMute, copyItem, type Item, removeCheck, removeMute, removeRule, setRule } from './editing.js';
 export { findDoubts } from './doubts.js';
 export { ruleSettingsOf } from './rule-settings.js';
+export { conflictOf } from './edit-conflicts.js';
+export { referencesIn } from './references.js';

@@ -31,6 +31,7 @@ import { openLastGoodFile } from './last-good-file.js';
 import { OwnPolicy } from './own-policy.js';
 import { maxPolicyBytes, policyVersionOf, unpackPolicy } from './packing.js';
 import { type Loss, policyEntryKey, policyKind, type PolicyStatus, policyStatusKind } from './record.js';
+import { referencesIn } from './references.js';
 import { ruleSettingsOf } from './rule-settings.js';
 import type { Finder } from '../findings/finder.js';
 import { derived } from '@starling/telemetry/records/derived';
@@ -206,8 +207,11 @@ function addEntry(
     new ProblemError('policy-rejected', `${self.name} rejects the policy: ${reason}.`);
   const { source, received } = own.status();
   if (source === 'file') throw reject('it takes its policy from the file in STARLING_POLICY. Change that file');
-  if (query.replaces !== undefined && query.replaces !== received)
-    throw reject('somebody else has just applied another policy. Run the command again to see the difference');
+  // The status follows a stored policy only once its text is parsed, and a second request may come before that.
+  const stored = signedPolicyOf(replica);
+  const storedText = stored === undefined ? null : unpackPolicy(stored.value);
+  if (query.replaces !== undefined && query.replaces !== (storedText === null ? received : policyVersionOf(storedText)))
+    throw reject('somebody else has just applied another policy. Nothing was changed, so try again');
   const rejection = replica.add(entry);
   if (rejection !== null) throw reject(rejectionTexts[rejection] ?? rejection);
 }
@@ -236,6 +240,8 @@ function describePolicy(
     return pendingFor(status?.source === 'file' || hasEmptyFile ? 'other-file' : 'unconfirmed');
   });
   const { source, received, applied, error } = ownStatus;
+  const policy = own.current();
+  const references = policy === null ? [] : referencesIn(policy);
   const needsFile = source === 'file' || (path !== null && operatorKeys.length === 0);
   return {
     asOf: network.asOf(),
@@ -252,6 +258,7 @@ function describePolicy(
     ...(helmRelease !== null && { helmRelease }),
     mutes: [...(own.current()?.mutes ?? [])],
     rules: ruleSettingsOf(own.current()?.rules ?? []),
+    ...(references.length > 0 && { references }),
     ...describeKept(replica),
   };
 }

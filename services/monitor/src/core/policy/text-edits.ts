@@ -17,8 +17,20 @@ export function removeProperty(text: string, object: DocumentNode, name: string)
   const previous = object.children?.filter(({ children }) => (children?.[0]?.offset ?? 0) < key.offset).at(-1);
   const previousEnd = previous === undefined ? 0 : endOf(text, previous);
   if (followingComma === '' && previous !== undefined && edited[previousEnd] === ',')
-    edited = splice(edited, previousEnd, previousEnd + 1, '');
+    edited = splice(
+      edited,
+      previousEnd,
+      edited.startsWith(',  }', previousEnd) ? previousEnd + 2 : previousEnd + 1,
+      '',
+    );
   return edited;
+}
+
+/** Writes the value as JSON on the line of its key, which is valid in place of a YAML block too. */
+export function replaceValue(text: string, object: DocumentNode, name: string, value: unknown): string {
+  const [key, old] = object.children?.find(({ children }) => children?.[0]?.value === name)?.children ?? [];
+  if (key === undefined || old === undefined) return text;
+  return splice(text, key.offset + key.length, endOf(text, old), `: ${JSON.stringify(value)}`);
 }
 
 export function appendProperty(text: string, object: DocumentNode, property: string): string {

@@ -11,10 +11,12 @@ export interface CheckedRule {
   readonly doubts: readonly string[];
 }
 
-interface Range {
+export interface Range {
   readonly min: number;
   readonly max: number;
 }
+
+type Subject = Pick<Rule, 'metric' | 'measure' | 'above'>;
 
 /** Matches Starling's built-in metrics whose values are fractions from 0 to 1. */
 const ownShare = /^(?:system|starling)\.(?:.*[._])?(?:utilization|ratio|pressure|iowait)(?:$|\.)/;
@@ -63,7 +65,7 @@ export function checkRule(rule: Rule, given: Partial<Rule>, original: Rule | und
  * percentage. Custom metrics named `_ratio` may really exceed 1, so for them only thresholds of 20 or more are
  * suspicious.
  */
-function isShare({ metric, measure }: Rule, threshold: number): boolean {
+function isShare({ metric, measure }: Subject, threshold: number): boolean {
   if (measure === 'increase' && metric.includes('pressure')) return false;
   const isFar = threshold >= 20;
   if (metric.endsWith('_ratio') && !metric.includes('.')) return isFar;
@@ -74,7 +76,7 @@ function isShare({ metric, measure }: Rule, threshold: number): boolean {
  * Guesses from the metric's name which range of values a rule can see, in order to spot thresholds that are never
  * crossed.
  */
-function rangeOf(rule: Rule): Range {
+export function rangeOf(rule: Subject): Range {
   const { metric, measure, above = 0 } = rule;
   const any = { min: Number.NEGATIVE_INFINITY, max: Number.POSITIVE_INFINITY };
   if (measure === 'age' || /^starling\.(?:gateway\.)?certificate\.remaining_ratio$/.test(metric)) return any;

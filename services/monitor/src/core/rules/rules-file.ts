@@ -23,7 +23,7 @@ const maxTreeDepth = 128;
 const thresholdFields = ['above', 'below', 'critical'] as const;
 type ThresholdField = (typeof thresholdFields)[number];
 
-type Change = Partial<Rule> & { readonly isOptional?: boolean };
+type Change = Partial<Rule> & { readonly isOptional?: boolean; readonly isNeverCritical?: boolean };
 /**
  * A rule's fields as written in the file. A threshold such as "10GB" stays a string until the rule's metric is known.
  */
@@ -44,7 +44,7 @@ const fields: ReadonlyMap<string, FieldReader> = new Map([
   ['measure', field('measure', (value) => measures.find((one) => one === value), `one of ${measures.join(', ')}`)],
   ['above', field('above', readWrittenThreshold, aThreshold)],
   ['below', field('below', readWrittenThreshold, aThreshold)],
-  ['critical', field('critical', readWrittenThreshold, aThreshold)],
+  ['critical', [readCritical, `${aThreshold}, or false`]],
   ['over', field('overSeconds', (value) => readSeconds(value, dayMs), aDuration)],
   ['keep', field('keepSeconds', (value) => readSeconds(value, dayMs), aDuration)],
   ['where', field('where', readFilter, aFilter)],
@@ -208,7 +208,7 @@ function convertThresholds(written: WrittenChange, original: Rule | undefined): 
   return { given: { ...written, ...converted } as Change, doubts };
 }
 
-function merge({ isOptional, ...given }: Change, original: Rule | undefined): Rule {
+function merge({ isOptional, isNeverCritical, ...given }: Change, original: Rule | undefined): Rule {
   const isPast = given.measure === 'age' && (given.above ?? given.below ?? 0) >= 0;
   const text = isPast ? '{metric} is {value} old' : `{metric} is ${given.measure === 'age' ? '{time}' : '{value}'}`;
   const base: Rule = original ?? { metric: '', text };
@@ -223,7 +223,7 @@ function merge({ isOptional, ...given }: Change, original: Rule | undefined): Ru
   return {
     ...kept,
     ...(!hasThreshold && { above, below }),
-    ...(!isReversed && critical !== undefined && { critical }),
+    ...(!isReversed && isNeverCritical !== true && critical !== undefined && { critical }),
     ...given,
     ...(hasNewMetric && original !== undefined && { fallback: original }),
     expectsValues: isOptional === undefined ? usuallyExpectsValues : !isOptional,
@@ -278,6 +278,12 @@ function field<Key extends keyof WrittenChange>(
     return result === undefined ? null : { [key]: result };
   };
   return [readChange, expected];
+}
+
+function readCritical(value: unknown): WrittenChange | null {
+  if (value === false) return { isNeverCritical: true };
+  const critical = readWrittenThreshold(value);
+  return critical === undefined ? null : { critical };
 }
 
 function readWords(value: unknown): string | undefined {

@@ -36,6 +36,8 @@ export const mutesSection: PolicySection<readonly Mute[]> = {
       const machine = fields.get('machine');
       const reason = fields.get('reason');
       const [severity] = textsOf(fields, 'severity', ['warning']);
+      if (reason && readText('reason', reason).length > maxMuteReasonLength)
+        report.hints.push(`mute ${name}: only the first ${maxMuteReasonLength} characters of its reason are shown`);
       mutes.push({
         name,
         rule: itemsOf(rule).map((item) => readText('rule', item)),

@@ -28,7 +28,10 @@ const ruleChange = {
     measure: { enum: measures, description: 'What is compared with the threshold.' },
     above: threshold('The rule fires above this value, such as 0.8 for 80 %.'),
     below: threshold('The rule fires below this value.'),
-    critical: threshold('Beyond this value, the finding is critical.'),
+    critical: {
+      anyOf: [{ type: ['number', 'string'] }, { const: false }],
+      description: 'Beyond this value, the finding is critical. With false, it never is.',
+    },
     over: text('The time that the rule evaluates, such as 5m.'),
     keep: text('How long values must be good before the finding resolves.'),
     where: patterns('Only the series with these attributes.'),
