@@ -5,6 +5,7 @@ import { isLedBy } from './released-texts.js';
 import { describeTitle } from './statement.js';
 import type { IncidentInfo, WholeIncident } from './routes/incidents.js';
 
+export const maxNoteBytes = 1_000;
 const maxVictims = 1_000;
 
 /** The entry of a cause, with the id, the severity and the period of its whole incident. */

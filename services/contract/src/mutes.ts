@@ -8,6 +8,8 @@ import type { Finding, NodeSummary } from './types.js';
 /** The id of a finding's silence begins with this prefix if the silence is a mute of the policy. */
 export const muteIdPrefix = 'mute:';
 export const maxMuteReasonLength = 120;
+/** Maximum size of each text in a silence or an acknowledgement, in bytes of UTF-8. */
+export const maxSilenceTextBytes = 256;
 const maxNameLength = 48;
 
 /** How far a mute reaches beyond its incident. */

@@ -115,7 +115,7 @@ describe.skipIf(browserSkipReason !== '')(`The daily tasks${browserSkipReason}`,
     await expectReadable(page);
     await press('Save the thresholds');
     await page.getByText('The rule filesystem-full is changed.').waitFor();
-    expect(readFileSync(policyFile(), 'utf8')).toContain('filesystem-full: { above: 0.8, critical: 0.97 }');
+    expect(readFileSync(policyFile(), 'utf8')).toContain('filesystem-full: { above: 0.8 }');
     await page.keyboard.press('Escape');
     await page.locator('[data-rule=filesystem-full]').getByText('above 80 %, critical above 97 %').waitFor();
     await press('Reset… filesystem-full');

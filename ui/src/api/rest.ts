@@ -82,6 +82,8 @@ export class GatewayApiError extends Error {
   override readonly name = 'GatewayApiError';
   /** The status of the response; null if there was no response. */
   status: number | null = null;
+  /** The address of the request that failed. */
+  url = '';
   /** The `type` of the problem in the response. */
   problemType: string | undefined;
   /** True if an action is not saved, or if nobody knows whether it was carried out. The action may be in force. */
@@ -109,6 +111,10 @@ export async function request<T>(
   method = 'GET',
   headers: Readonly<Record<string, string>> = {},
 ): Promise<T> {
+  if (method === 'GET')
+    return exchange<T>(url, method, headers).catch((error: GatewayApiError) =>
+      Promise.reject(Object.assign(error, { url })),
+    );
   if (method !== 'POST' || url === urlOf(paths.session, null)) return exchange(url, method, headers);
   // `randomUUID` is missing on a page without HTTPS.
   if (openAction?.url !== url) openAction = { url, key: crypto.getRandomValues(new Uint32Array(4)).join('-') };
@@ -260,8 +266,8 @@ export const signOut = (): Promise<Session> => changeSession('DELETE');
 export const fetchSilences = (from: string | null) => request<SilencesResponse>(urlOf(paths.silences, from));
 export const addSilence = (fields: Readonly<Record<string, string>>, from: string | null) =>
   request<SilencesResponse>(urlOf(paths.silences, from, fields), 'POST');
-export const acknowledge = (name: string, comment: string, from: string | null) =>
-  request<AcknowledgeResponse>(urlOf('/v1/acknowledgements', from, { name, comment }), 'POST');
+export const acknowledge = (fields: Readonly<Record<string, string>>, from: string | null) =>
+  request<AcknowledgeResponse>(urlOf('/v1/acknowledgements', from, fields), 'POST');
 export const withdrawAcknowledgement = (name: string, from: string | null): Promise<AcknowledgeResponse> =>
   request(urlOf('/v1/acknowledgements/withdraw', from, { name }), 'POST');
 export const cancelSilence = (id: string, from: string | null) =>

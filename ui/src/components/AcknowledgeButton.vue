@@ -1,10 +1,12 @@
 <script setup lang="ts">
 /** Acknowledges an incident with one press. The same button then withdraws the acknowledgement, and so keeps the focus. */
 import { describeAcknowledgement, type Finding } from '@starling/contract';
-import { computed, ref } from 'vue';
+import { computed, defineAsyncComponent, ref } from 'vue';
 import { acknowledge, withdrawAcknowledgement } from '../api/rest.js';
+import { useAction } from '../stores/action.js';
 import { usePage } from '../stores/page.js';
-import AcknowledgeDialog from './AcknowledgeDialog.vue';
+
+const AcknowledgeDialog = defineAsyncComponent(() => import('./AcknowledgeDialog.vue'));
 
 const props = defineProps<{ causes: readonly Finding[] }>();
 const page = usePage();
@@ -12,16 +14,11 @@ const open = computed(() => props.causes.filter(({ acknowledged }) => acknowledg
 /** The button of a message opens the dialog at once. A link alone never acknowledges anything. */
 const isAsking = ref(page.action === 'acknowledge' && open.value.length > 0);
 const acknowledged = computed(() => (open.value.length === 0 ? props.causes[0]?.acknowledged : undefined));
-const error = ref('');
+const { run, error } = useAction();
 
 async function toggle(): Promise<void> {
-  error.value = '';
-  try {
-    if (acknowledged.value) for (const { key } of props.causes) await withdrawAcknowledgement(key, page.from);
-    else for (const { key } of open.value) await acknowledge(key, '', page.from);
-  } catch (cause) {
-    error.value = (cause as Error).message;
-  }
+  if (acknowledged.value) for (const { key } of props.causes) await withdrawAcknowledgement(key, page.from);
+  else for (const { key } of open.value) await acknowledge({ name: key }, page.from);
 }
 
 function close(): void {
@@ -32,7 +29,7 @@ function close(): void {
 
 <template>
   <span class="acknowledge" data-testid="acknowledge">
-    <button type="button" class="button" :class="{ primary: !acknowledged }" @click="toggle">
+    <button type="button" class="button" :class="{ primary: !acknowledged }" @click="run(toggle)">
       {{ acknowledged ? 'Withdraw' : 'I am on it' }}
     </button>
     <span v-if="acknowledged" class="secondary">

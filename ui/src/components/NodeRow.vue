@@ -39,6 +39,8 @@ defineProps<{
   summary: string;
   /** The ports with their programs, one in each line. */
   ports: string;
+  /** Says that the machine is silenced; may be empty. */
+  silence: string;
   tabStop: boolean;
 }>();
 const emit = defineEmits<{ select: [] }>();
@@ -63,9 +65,13 @@ const emit = defineEmits<{ select: [] }>();
         ><NodeName :name="name"
       /></a>
       <div v-if="lastSeen !== null" class="small secondary truncate">
+        <span v-if="silence !== ''" class="silence">{{ silence }}</span>
         {{ node.state === 'left' ? 'shut down' : 'last seen' }} {{ lastSeen }} ago
       </div>
-      <div v-else-if="summary !== ''" class="summary small secondary truncate" :title="ports">{{ summary }}</div>
+      <div v-else-if="summary + silence !== ''" class="summary small secondary truncate" :title="ports">
+        <span v-if="silence !== ''" class="silence">{{ silence }}</span>
+        {{ summary }}
+      </div>
     </td>
     <td v-for="gauge in gauges" :key="gauge.column" class="gauge" :class="[`of-${gauge.column}`, gauge.severity]">
       <span class="text"
@@ -108,6 +114,12 @@ td:last-child {
   font-weight: 600;
   text-decoration: none;
   outline-offset: 2px;
+}
+.silence {
+  padding: 0 4px;
+  border-radius: var(--radius);
+  background: var(--border);
+  color: var(--text);
 }
 .row:hover .name {
   color: var(--accent);

@@ -3,6 +3,7 @@
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue';
 import { describeFinding, formatMetric, isReplica, printable } from '@starling/contract';
 import { formatCount, formatSpan } from '../domain/format.js';
+import { describeMachineSilence } from '../domain/machine-silences.js';
 import { describePorts, summaryOf } from '../domain/machine-summary.js';
 import { ageSeconds } from '../domain/network-view.js';
 import { foldFine, rowOf, rowsOf, type NodeRow as Row, type SortColumn } from '../domain/node-rows.js';
@@ -11,6 +12,7 @@ import { useAllValues } from '../stores/all-values.js';
 import { useMachineSummaries } from '../stores/machine-summaries.js';
 import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
+import { useSilences } from '../stores/silences.js';
 import { sampledOn } from '../stores/steady.js';
 import NodeRow, { type Gauge } from './NodeRow.vue';
 
@@ -18,6 +20,7 @@ const network = useNetwork();
 const { memberTitle } = network;
 const all = useAllValues();
 const summaries = useMachineSummaries();
+const silences = useSilences();
 const page = usePage();
 const body = useTemplateRef<HTMLElement>('body');
 
@@ -101,6 +104,7 @@ const newestRows = computed(() => {
     severity: row.findings[0]?.severity ?? null,
     details: row.findings.map((finding) => printable(describeFinding(finding))).join('\n'),
     ...summaryFieldsOf(row),
+    silence: describeMachineSilence(silences.value, row.known.node),
     gauges: gaugesOf(row),
     lastSeen: row.known.node.state !== 'alive' ? formatSpan(ageSeconds(row.known, nowMs)) : null,
   }));

@@ -1,10 +1,18 @@
 <script setup lang="ts">
-/** Says that findings are silenced. Shows nothing if none of them is. */
+/** Says that findings are silenced, and offers to undo that. Shows nothing if none of them is. */
 import { describeSilence, type Finding } from '@starling/contract';
-import { computed } from 'vue';
+import { computed, defineAsyncComponent } from 'vue';
 import { formatCount, formatDateTime } from '../domain/format.js';
+import { usePage } from '../stores/page.js';
 
-const props = defineProps<{ findings: readonly Finding[] }>();
+const SilenceUndo = defineAsyncComponent(() => import('./SilenceUndo.vue'));
+
+const props = defineProps<{
+  findings: readonly Finding[];
+  /** True if the page lists the silences, each with its own button. */
+  hasSilenceList?: boolean;
+}>();
+const page = usePage();
 
 const text = computed(() => {
   const silences = props.findings.flatMap(({ silence }) => silence ?? []);
@@ -21,6 +29,7 @@ const text = computed(() => {
 
 <template>
   <span v-if="text !== ''" class="note secondary" data-testid="silence-note">{{ text }}</span>
+  <SilenceUndo v-if="text !== '' && page.pastMs === null" :findings="findings" :is-only-for-mutes="hasSilenceList" />
 </template>
 
 <style scoped>

@@ -14,6 +14,8 @@ import {
   splitMetricId,
   withoutTag,
 } from '@starling/contract';
+import type { Rule } from '@starling/monitor/core/rules/rule';
+import { isShare, rangeOf } from '@starling/monitor/core/rules/rule-doubts';
 
 /** The unit of a field for a threshold. The typed number times `factor` is the threshold. */
 export interface Scale {
@@ -61,6 +63,30 @@ export function thresholdOf(typed: number, { factor }: Scale): number {
 
 export function typedOf(threshold: number, { factor }: Scale): number {
   return Number((threshold / factor).toPrecision(6));
+}
+
+export function directionOf({ above }: RuleSetting): AlertChoice['direction'] {
+  return above === undefined ? 'below' : 'above';
+}
+
+/** Says in the unit of the field why a rule would never or always fire. Returns an empty text for a possible threshold. */
+export function describeImpossible(
+  { metric, measure }: { readonly metric: string; readonly measure?: string | undefined },
+  direction: AlertChoice['direction'],
+  typed: number,
+  scale: Scale,
+): string {
+  const threshold = thresholdOf(typed, scale);
+  const rule = { metric, measure } as Rule;
+  const range = rangeOf(rule);
+  const max = threshold > 1 && isShare(rule, threshold) ? 1 : range.max;
+  const min = measure === undefined && /^(?:[KMGT]i)?B$/.test(scale.label) ? 0 : range.min;
+  const describe = (side: string, bound: number, outcome: string): string =>
+    `No value is ${side} ${`${typedOf(bound, scale)} ${scale.label}`.trim()}, so the rule would ${outcome} fire.`;
+  if (direction === 'above' && threshold >= max) return describe('above', max, 'never');
+  if (direction === 'below' && threshold <= min) return describe('below', min, 'never');
+  if (threshold < min) return describe('below', min, 'always');
+  return threshold > max ? describe('above', max, 'always') : '';
 }
 
 /** Proposes a threshold that the largest value so far stays below. A metric such as `up` fires when it falls. */

@@ -10,7 +10,7 @@ import {
   type PolicyResponse,
   type Session,
 } from '@starling/contract';
-import { fetchSession, isNotFound, request, urlOf } from '../api/rest.js';
+import { fetchSession, type GatewayApiError, isNotFound, request, urlOf } from '../api/rest.js';
 import { usePage } from './page.js';
 import { usePoll } from './poll.js';
 
@@ -24,6 +24,7 @@ export interface PolicyEditing {
   readonly mutes: ComputedRef<PolicyResponse['mutes'] | undefined>;
   /** Undefined for a node with telemetry only, and until the node has answered. */
   readonly rules: ComputedRef<PolicyResponse['rules'] | undefined>;
+  readonly references: ComputedRef<NonNullable<PolicyResponse['references']>>;
   readonly isLoaded: ComputedRef<boolean>;
   /** True if the gateway has a policy editor. Otherwise a person must follow `instructionsOf`. */
   readonly canEdit: ComputedRef<boolean>;
@@ -34,6 +35,9 @@ export interface PolicyEditing {
   readonly muteSection: ComputedRef<string>;
   readonly error: Readonly<Ref<string | null>>;
   readonly instructionsOf: (edit: PolicyEdit) => EditInstructions;
+  /** Returns the names that a new entry must avoid. The retry of an unconfirmed addition keeps its name, so it adds no twin. */
+  readonly takenAmong: (entries: readonly { readonly name: string }[] | undefined) => string[];
+  readonly refresh: () => void;
   /** @throws GatewayApiError */
   readonly send: (edit: PolicyEdit) => Promise<void>;
 }
@@ -54,20 +58,33 @@ export function usePolicyEditing(): PolicyEditing {
   const muteSection = computed(() => muteSectionOf(answer.value?.policy.text ?? null));
   // A node with telemetry only refuses the route, so its answer has no field.
   const place = computed((): PolicyPlace => ({ origin: 'operator', installation: 'host', ...answer.value?.policy }));
+  const unconfirmedName = ref<string | null>(null);
+  const refresh = (): void => void (editCount.value += 1);
   return {
     installation: computed(() => answer.value && (place.value.installation ?? null)),
     place,
     release: computed(() => answer.value?.session.release),
     mutes: computed(() => answer.value?.policy.mutes),
     rules: computed(() => answer.value?.policy.rules),
+    references: computed(() => answer.value?.policy.references ?? []),
     isLoaded: computed(() => answer.value !== null),
     canEdit: computed(() => answer.value?.session.canEditPolicy === true),
     muteSection,
     error,
     instructionsOf: (edit) => instructionsFor(edit, place.value, muteSection.value),
+    takenAmong: (entries = []) => entries.map(({ name }) => name).filter((name) => name !== unconfirmedName.value),
+    refresh,
     send: async (edit) => {
-      await request(urlOf(paths.policyEdits, page.from, { edit: JSON.stringify(edit) }), 'POST');
-      editCount.value += 1;
+      try {
+        await request(urlOf(paths.policyEdits, page.from, { edit: JSON.stringify(edit) }), 'POST');
+        unconfirmedName.value = null;
+      } catch (cause) {
+        const { name } = edit.action === 'mute' ? edit.mute : edit;
+        unconfirmedName.value = (cause as GatewayApiError).isUnconfirmed ? name : null;
+        throw cause;
+      } finally {
+        refresh();
+      }
     },
   };
 }

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** The report of one incident. The node has built the report, and this page only presents it. */
 import { computed, ref } from 'vue';
+import { muteNameOf } from '@starling/contract';
 import { outcomeLabels } from '@starling/monitor/past/reports/markdown';
 import { ruleSeriesOf } from '@starling/monitor/past/common/selected-series';
 import { formatCount, formatDateTime } from '../../domain/format.js';
@@ -86,7 +87,10 @@ const shown = computed(() => {
             >{{ node.name }}</a
           >
           <span v-if="shown.nodes.length > maxNames">and {{ formatCount(shown.nodes.length - maxNames) }} more</span>
-          <SilenceNote v-if="shown.current" :findings="[shown.current]" />
+          <SilenceNote
+            v-if="shown.current || muteNameOf(shown.cause.finding) !== null"
+            :findings="[shown.current ?? shown.cause.finding]"
+          />
         </p>
         <p data-testid="overview"><RowLines :rows="shown.report.overview.filter(({ type }) => type !== 'run')" /></p>
       </div>

@@ -1,17 +1,21 @@
 <script setup lang="ts">
 /** Asks for a name and a text, and then adds the note to the report of an incident. */
-import { ref } from 'vue';
+import { maxNoteBytes } from '@starling/contract';
+import { useSessionStorage } from '@vueuse/core';
 import { addIncidentNote } from '../../api/rest.js';
 import { usePage } from '../../stores/page.js';
+import LimitedText from '../LimitedText.vue';
 import PersonDialog from '../PersonDialog.vue';
 
 const props = defineProps<{ incident: string }>();
 const emit = defineEmits<{ added: [] }>();
 const page = usePage();
-const text = ref('');
+/** The draft outlasts the dialog, and the reload at the end of a session. */
+const text = useSessionStorage(`starling.note:${props.incident}`, '', { writeDefaults: false, flush: 'sync' });
 
 async function send(): Promise<void> {
   await addIncidentNote(props.incident, text.value, page.from);
+  text.value = '';
   emit('added');
 }
 </script>
@@ -19,7 +23,7 @@ async function send(): Promise<void> {
 <template>
   <PersonDialog title="Add a note" submit-text="Save note" is-name-required :send="send">
     <template #above>
-      <label>Note <textarea v-model="text" rows="4" maxlength="1000" required /></label>
+      <LimitedText v-model="text" label="Note" :rows="4" :limit="maxNoteBytes" unit="bytes" required />
     </template>
     <p class="secondary">Everybody who opens the report can read the note. You can withdraw it later.</p>
   </PersonDialog>

@@ -1,9 +1,10 @@
 <script setup lang="ts">
 /** The texts of a report: the evidence with its gaps, what to do, and the notes. */
-import { computed, ref } from 'vue';
+import { computed } from 'vue';
 import { groupBy, type IncidentReport, type IncidentRow } from '@starling/contract';
 import { withdrawIncidentNote } from '../../api/rest.js';
 import { formatDateTime } from '../../domain/format.js';
+import { useAction } from '../../stores/action.js';
 import { usePage } from '../../stores/page.js';
 import CodeText from './CodeText.vue';
 import RowLines from './RowLines.vue';
@@ -15,7 +16,7 @@ const props = defineProps<{
 }>();
 const emit = defineEmits<{ changed: [] }>();
 const page = usePage();
-const error = ref('');
+const { run, error } = useAction();
 const notes = computed(() =>
   props.report.events
     .filter(({ type }) => type === 'note')
@@ -28,13 +29,7 @@ const notes = computed(() =>
 
 async function withdraw(noteId: string): Promise<void> {
   if (!confirm('Erase this note on all machines? The report will say that you have withdrawn it.')) return;
-  error.value = '';
-  try {
-    await withdrawIncidentNote(props.report.id, noteId, page.from);
-    emit('changed');
-  } catch (cause) {
-    error.value = (cause as Error).message;
-  }
+  if (await run(() => withdrawIncidentNote(props.report.id, noteId, page.from))) emit('changed');
 }
 </script>
 

@@ -1,10 +1,11 @@
 <script setup lang="ts">
 /** The ports, mounts, routes, resolvers and links that a machine is expected to have, each with a button to retire it. */
-import { computed, reactive, ref, watch } from 'vue';
+import { computed, reactive, watch } from 'vue';
 import { type ExpectationInfo, printable } from '@starling/contract';
 import { fetchExpectations, requestRetirement } from '../../api/expectations.js';
 import { isNotFound } from '../../api/rest.js';
 import { plainOwnerOf } from '../../domain/plain-words.js';
+import { useAction } from '../../stores/action.js';
 import { usePage } from '../../stores/page.js';
 import { usePoll } from '../../stores/poll.js';
 import SeverityIcon from '../SeverityIcon.vue';
@@ -12,7 +13,7 @@ import SeverityIcon from '../SeverityIcon.vue';
 const props = defineProps<{ nodeId: string }>();
 const emit = defineEmits<{ fault: [] }>();
 const page = usePage();
-const error = ref('');
+const { run, error } = useAction();
 /** By id: the state that an expectation had when the user retired it. The request is under way until that state changes. */
 const requested = reactive(new Map<string, string>());
 
@@ -59,13 +60,7 @@ watch(
 );
 
 async function retire({ id, state }: ExpectationInfo): Promise<void> {
-  error.value = '';
-  try {
-    await requestRetirement(props.nodeId, id, page.from);
-    requested.set(id, state);
-  } catch (cause) {
-    error.value = (cause as Error).message;
-  }
+  if (await run(() => requestRetirement(props.nodeId, id, page.from))) requested.set(id, state);
 }
 </script>
 

@@ -19,6 +19,8 @@ import { formatDateTime } from '../../domain/format.js';
 import {
   type AlertDraft,
   type AlertQuestion,
+  describeImpossible,
+  describeThresholds,
   proposeThreshold,
   ruleFieldsOf,
   thresholdOf,
@@ -26,10 +28,12 @@ import {
 } from '../../domain/rule-form.js';
 import { freeNameOf } from '../../domain/setup-steps.js';
 import type { Period } from '../../domain/view-history.js';
+import { useAction } from '../../stores/action.js';
 import { pageTimeMs } from '../../stores/clock.js';
 import { useNetwork } from '../../stores/network.js';
 import { usePage } from '../../stores/page.js';
 import { usePolicyEditing } from '../../stores/policy.js';
+import FieldProblem from '../FieldProblem.vue';
 import CommandSteps from '../settings/CommandSteps.vue';
 
 const props = defineProps<{ question: AlertQuestion; response: SeriesResponse; period: Period }>();
@@ -49,12 +53,20 @@ const form = reactive<{ -readonly [Field in keyof AlertDraft]: AlertDraft[Field]
   ...(draft.value?.metric === props.question.metric && draft.value),
   metric: props.question.metric,
 });
-const isSending = ref(false);
+const saving = useAction();
+const sentName = ref('');
 const addedName = ref('');
 const error = ref('');
 
+const problem = computed(() =>
+  form.typed === ''
+    ? ''
+    : describeImpossible({ metric: props.response.metric.name }, form.direction, form.typed, form.scale),
+);
 const choice = computed(() =>
-  form.typed === '' || single.value === null ? null : { ...form, threshold: thresholdOf(form.typed, form.scale) },
+  form.typed === '' || problem.value !== '' || single.value === null
+    ? null
+    : { ...form, threshold: thresholdOf(form.typed, form.scale) },
 );
 const spans = computed(() => (choice.value === null ? [] : firingSpans(single.value?.lines ?? [], choice.value)));
 const machines = computed(() =>
@@ -68,10 +80,20 @@ const edit = computed(() => {
   const { metric } = props.response;
   const where = whereOf(props.question);
   const words = [metric.name.replace(/^(?:starling|system)\./, ''), ...Object.values(where).flat(), ...machines.value];
-  const taken = (editing.rules.value ?? []).map(({ name }) => name);
+  const taken = editing.takenAmong(editing.rules.value);
   const selection = { where, machines: machines.value, labels: single.value?.labels ?? [] };
   const name = freeNameOf(words.join(' ').replaceAll('.', ' '), taken);
-  return { action: 'set-rule', name, fields: ruleFieldsOf(metric, selection, choice.value) } as const;
+  return { action: 'set-rule', name, fields: ruleFieldsOf(metric, selection, choice.value), seen: null } as const;
+});
+const failure = computed(() => {
+  const other = editing.rules.value?.find(({ name }) => name === sentName.value);
+  if (!saving.isConflict.value || other === undefined) return saving.error.value || error.value || editing.error.value;
+  const theirs = describeThresholds(
+    other,
+    other.metric === props.response.metric.name ? props.response.metric.unit : '1',
+  );
+  const advice = edit.value === null ? '' : ` To keep both rules, add yours as ${edit.value.name}.`;
+  return printable(`Somebody else has just added the rule ${other.name}: ${theirs}. Your rule is not saved.${advice}`);
 });
 const outcome = computed(() => {
   const last = spans.value.at(-1);
@@ -144,14 +166,9 @@ onUnmounted(() => emit('preview', null));
 
 async function save(): Promise<void> {
   const { value: added } = edit;
-  if (added === null || isSending.value || !editing.canEdit.value) return;
-  isSending.value = true;
-  error.value = '';
-  await editing.send(added).then(
-    () => (addedName.value = added.name),
-    (cause: Error) => (error.value = cause.message),
-  );
-  isSending.value = false;
+  if (added === null || !editing.canEdit.value) return;
+  sentName.value = added.name;
+  if (await saving.run(() => editing.send(added))) addedName.value = added.name;
 }
 </script>
 
@@ -192,6 +209,7 @@ async function save(): Promise<void> {
         </select>
       </label>
     </div>
+    <FieldProblem :field="thresholdField" :text="problem" />
     <p role="status" :class="{ good: addedName !== '' }" data-testid="alert-outcome">
       {{ addedName === '' ? outcome : `The rule ${addedName} is added. To change or remove it, open “Settings”.` }}
     </p>
@@ -202,15 +220,13 @@ async function save(): Promise<void> {
         :steps="[editing.instructionsOf(edit)]"
       />
     </template>
-    <p v-if="error !== '' || editing.error.value !== null" role="alert" class="failed">
-      {{ error || editing.error.value }}
-    </p>
+    <p v-if="failure" role="alert" class="failed">{{ failure }}</p>
     <p class="fields">
       <button
         v-if="addedName === '' && editing.canEdit.value"
         type="submit"
         class="button primary"
-        :disabled="edit === null || isSending"
+        :aria-disabled="edit === null || saving.isRunning.value"
       >
         Add the rule
       </button>

@@ -1,20 +1,17 @@
 <script setup lang="ts">
-/** The button that stops the messages about an incident for good, or that undoes this if the incident is muted. */
+/** The button that stops the messages about an incident for good. */
 import { defineAsyncComponent, ref } from 'vue';
 import { type Finding, muteNameOf } from '@starling/contract';
 
 const MuteDialog = defineAsyncComponent(() => import('./MuteDialog.vue'));
-const UnmuteDialog = defineAsyncComponent(() => import('./UnmuteDialog.vue'));
 
 defineProps<{ cause: Finding; victims: readonly Finding[] }>();
-/** An open dialog stays as it is when its edit takes effect. */
-const opened = ref<{ readonly muteName: string | null } | null>(null);
+const isOpen = ref(false);
 </script>
 
 <template>
-  <button type="button" class="button" aria-haspopup="dialog" @click="opened = { muteName: muteNameOf(cause) }">
-    {{ muteNameOf(cause) === null ? 'Mute…' : 'Unmute…' }}
+  <button v-if="muteNameOf(cause) === null" type="button" class="button" aria-haspopup="dialog" @click="isOpen = true">
+    Mute…
   </button>
-  <MuteDialog v-if="opened?.muteName === null" :cause="cause" :victims="victims" @close="opened = null" />
-  <UnmuteDialog v-else-if="opened" :name="opened.muteName" @close="opened = null" />
+  <MuteDialog v-if="isOpen" :cause="cause" :victims="victims" @close="isOpen = false" />
 </template>

@@ -13,6 +13,7 @@ import {
 } from '@starling/contract';
 import { useNetwork } from '../../stores/network.js';
 import { usePolicyEditing } from '../../stores/policy.js';
+import LimitedText from '../LimitedText.vue';
 import PolicyEditDialog from './PolicyEditDialog.vue';
 
 const props = defineProps<{ cause: Finding; victims: readonly Finding[] }>();
@@ -40,7 +41,7 @@ const choices = computed(() =>
 const mute = computed(() =>
   nameMute(
     { ...fieldsFor(scope), ...(reason.value.trim() && { reason: reason.value.trim() }) },
-    editing.mutes.value ?? [],
+    editing.takenAmong(editing.mutes.value).map((name) => ({ name })),
   ),
 );
 </script>
@@ -64,7 +65,7 @@ const mute = computed(() =>
         <input v-model="scope[key]" type="checkbox" /> {{ text }}
       </label>
     </fieldset>
-    <label>Why? (optional) <input v-model="reason" :maxlength="maxMuteReasonLength" /></label>
+    <LimitedText v-model="reason" label="Why? (optional)" :limit="maxMuteReasonLength" unit="characters" />
   </PolicyEditDialog>
 </template>
 

@@ -8,19 +8,24 @@ import PolicyEditDialog from './PolicyEditDialog.vue';
 const props = defineProps<{ name: string }>();
 defineEmits<{ close: [] }>();
 const editing = usePolicyEditing();
-const mute = computed(() => editing.mutes.value?.find(({ name }) => name === props.name));
+const content = computed(() => {
+  const mute = editing.mutes.value?.find(({ name }) => name === props.name);
+  return mute && describeMute(mute);
+});
 </script>
 
 <template>
   <PolicyEditDialog
     title="Alert me about this again"
     :editing="editing"
-    :edit="{ action: 'unmute', name }"
+    :edit="{ action: 'unmute', name, seen: content ?? '' }"
+    :content="content"
+    :is-blocked="content === undefined"
     submit-text="Remove the mute"
     done-text="The mute is removed. What is still wrong is announced."
     @close="$emit('close')"
   >
-    <p v-if="mute">{{ describeMute(mute) }}</p>
-    <p v-else-if="editing.mutes.value">This mute has been removed already.</p>
+    <p v-if="content !== undefined && !editing.canEdit.value">{{ content }}</p>
+    <p v-if="content === undefined && editing.mutes.value">This mute has been removed already.</p>
   </PolicyEditDialog>
 </template>

@@ -5,15 +5,15 @@
  */
 import { computed, ref, useTemplateRef, watch } from 'vue';
 import { compareNames, printable, stepsFor } from '@starling/contract';
-import { cancelSilence, fetchSilences } from '../../api/rest.js';
 import { formatCount, formatDateTime } from '../../domain/format.js';
 import { nameOf } from '../../domain/network-view.js';
 import { isDown, stateText } from '../../domain/node-state.js';
+import { useAction } from '../../stores/action.js';
 import { useNetwork } from '../../stores/network.js';
 import { usePage } from '../../stores/page.js';
 import { usePolicyEditing } from '../../stores/policy.js';
-import { usePoll } from '../../stores/poll.js';
 import { useReceivers } from '../../stores/receivers.js';
+import { endSilences, useSilences } from '../../stores/silences.js';
 import { steadyComputed } from '../../stores/steady.js';
 import ForgetButton from '../machine/ForgetButton.vue';
 import MuteList from '../policy/MuteList.vue';
@@ -49,28 +49,15 @@ const machines = steadyComputed(() => {
     .sort((a, b) => Number(isDown(b.state)) - Number(isDown(a.state)) || compareNames(a, b));
 });
 
-const endedCount = ref(0);
-const silenceError = ref('');
-const silences = usePoll({
-  wanted: () => String(endedCount.value),
-  intervalMs: () => 30_000,
-  request: async () => (await fetchSilences(page.from)).silences,
-}).answer;
+const silences = useSilences();
+const { run, error: silenceError } = useAction();
 const silenceRows = computed(() =>
-  (silences.value ?? []).map(({ id, node, label, rule, until, reason }) => ({
+  (silences.value?.silences ?? []).map(({ id, node, label, rule, until, reason }) => ({
     id,
     text: printable([rule, node && `on ${node}`, label].filter(Boolean).join(' ') || 'everything'),
     note: printable(`until ${formatDateTime(until)}${reason === '' ? '' : ` · ${reason}`}`),
   })),
 );
-
-async function endSilence(id: string): Promise<void> {
-  silenceError.value = await cancelSilence(id, page.from).then(
-    () => '',
-    (cause: Error) => cause.message,
-  );
-  endedCount.value += 1;
-}
 
 watch([() => page.action, addMachineHeading], () => page.action === 'add-machine' && addMachineHeading.value?.focus(), {
   flush: 'post',
@@ -94,7 +81,7 @@ watch([() => page.action, addMachineHeading], () => page.action === 'add-machine
             <span
               >{{ text }} <span class="secondary">{{ note }}</span></span
             >
-            <button type="button" class="link" @click="endSilence(id)">
+            <button type="button" class="link" @click="run(() => endSilences([id], page.from))">
               End now<span class="visually-hidden">: {{ text }}</span>
             </button>
           </li>
@@ -140,7 +127,7 @@ watch([() => page.action, addMachineHeading], () => page.action === 'add-machine
         <template v-if="installation !== null">
           <label v-if="installation === 'host' || installation === 'compose'">
             Its name
-            <input v-model.trim="newName" class="field" placeholder="web-2" maxlength="63" autocapitalize="off" />
+            <input v-model.trim="newName" class="field" placeholder="web-2" autocapitalize="off" />
           </label>
           <CommandSteps :steps="stepsFor('addMachine', installation, { name: newName })" />
         </template>

@@ -3,13 +3,14 @@
 import { computed, ref } from 'vue';
 import { printable } from '@starling/contract';
 import { sendTestMessage } from '../../api/rest.js';
+import { useAction } from '../../stores/action.js';
 import { useNetwork } from '../../stores/network.js';
 import { usePage } from '../../stores/page.js';
 
 const props = defineProps<{ senders: readonly string[] }>();
 const network = useNetwork();
 const page = usePage();
-const isSending = ref(false);
+const { run, error, isRunning } = useAction();
 const results = ref<readonly { readonly text: string; readonly hasFailed: boolean }[]>([]);
 const sender = computed(() =>
   [network.fromName.value, ...network.targets.value.map(({ name }) => name)].find((name) =>
@@ -17,29 +18,26 @@ const sender = computed(() =>
   ),
 );
 
-async function send(name: string): Promise<void> {
-  if (isSending.value) return;
-  isSending.value = true;
-  try {
+function sendFrom(name: string): Promise<boolean> {
+  return run(async () => {
+    results.value = [];
     const { sinks } = await sendTestMessage(name === network.fromName.value ? page.from : name);
-    results.value = sinks.map(({ name: sink, error }) => ({
-      text: printable(error === null ? `${sink} has accepted the message from ${name}.` : `${sink}: ${error}`),
-      hasFailed: error !== null,
+    results.value = sinks.map(({ name: sink, error: reason }) => ({
+      text: printable(reason === null ? `${sink} has accepted the message from ${name}.` : `${sink}: ${reason}`),
+      hasFailed: reason !== null,
     }));
-  } catch (cause) {
-    results.value = [{ text: (cause as Error).message, hasFailed: true }];
-  }
-  isSending.value = false;
+  });
 }
 </script>
 
 <template>
   <div v-if="sender !== undefined" class="test">
-    <button type="button" class="button" :aria-disabled="isSending" @click="send(sender)">
-      {{ isSending ? 'Sending ...' : 'Send a test' }}
+    <button type="button" class="button" :aria-disabled="isRunning" @click="sendFrom(sender)">
+      {{ isRunning ? 'Sending ...' : 'Send a test' }}
     </button>
     <div role="status" data-testid="test-result">
       <p v-for="{ text, hasFailed } in results" :key="text" :class="{ failed: hasFailed }">{{ text }}</p>
+      <p v-if="error !== ''" class="failed">{{ error }}</p>
     </div>
   </div>
   <slot v-else />

@@ -9,6 +9,7 @@ import {
   type FindingGroup,
   groupByIncident,
   incidentLabelOf,
+  maxSilenceTextBytes,
   parseIncidentId,
   printable,
   ProblemError,
@@ -19,13 +20,7 @@ import type { EntryDraft, ReplicatedEntry } from '@starling/gossip/format';
 import type { Needs } from '../../core/feature/needs.js';
 import { finderViewOf } from '../../core/findings/finder.js';
 import { isHarm, kindOf } from '../../core/findings/finding-kinds.js';
-import {
-  type Acknowledgement,
-  decodeAcknowledgement,
-  encodeAcknowledgement,
-  encodeSilence,
-  maxSilenceTextBytes,
-} from './record.js';
+import { type Acknowledgement, decodeAcknowledgement, encodeAcknowledgement, encodeSilence } from './record.js';
 
 /** An acknowledgement lapses after this time if the node that signed it is gone. */
 const lifetimeMs = 86_400_000;

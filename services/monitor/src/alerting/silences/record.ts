@@ -1,12 +1,17 @@
 /** The wire format of silences, which mute the notifications about some findings for a time (PROTOCOL 4.15). */
-import { type ApiClient, maxTimeMs, type Person, personSources, printable } from '@starling/contract';
+import {
+  type ApiClient,
+  maxSilenceTextBytes,
+  maxTimeMs,
+  type Person,
+  personSources,
+  printable,
+} from '@starling/contract';
 import { fromHex, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
 import { replicatedKind } from '@starling/telemetry/replicated/entries';
 import { firstItems } from '@starling/telemetry/records/shrinking';
 
 export const maxSilenceMs = 7 * 86_400_000;
-/** Maximum size of each text in a silence, in bytes of UTF-8. */
-export const maxSilenceTextBytes = 256;
 
 const states = { cancelled: 0, active: 1, scheduled: 2, acknowledgement: 3 } as const;
 

@@ -1,9 +1,9 @@
 /** Validates a user's request for a new silence. */
-import { findNodes, type NodeStatus, printable, ProblemError } from '@starling/contract';
+import { findNodes, maxSilenceTextBytes, type NodeStatus, printable, ProblemError } from '@starling/contract';
 import { parseDuration, readDuration } from '@starling/runtime';
 import { ownerSelectorOf } from '../../core/policy/owner-selector.js';
 import { selectsNode } from './findings.js';
-import { maxSilenceMs, maxSilenceTextBytes, type SilenceValue } from './record.js';
+import { maxSilenceMs, type SilenceValue } from './record.js';
 
 type Query = Readonly<Partial<Record<'node' | 'label' | 'rule' | 'for' | 'start' | 'reason', string>>>;
 

@@ -65,7 +65,7 @@ export function checkRule(rule: Rule, given: Partial<Rule>, original: Rule | und
  * percentage. Custom metrics named `_ratio` may really exceed 1, so for them only thresholds of 20 or more are
  * suspicious.
  */
-function isShare({ metric, measure }: Subject, threshold: number): boolean {
+export function isShare({ metric, measure }: Subject, threshold: number): boolean {
   if (measure === 'increase' && metric.includes('pressure')) return false;
   const isFar = threshold >= 20;
   if (metric.endsWith('_ratio') && !metric.includes('.')) return isFar;

@@ -3,14 +3,14 @@
  * week, so each node copies the note into a file of its own. A withdrawal is a note that names the note to erase.
  */
 import { randomBytes } from 'node:crypto';
-import { printable, ProblemError, rejectRequest } from '@starling/contract';
+import { maxNoteBytes, printable, ProblemError, rejectRequest } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
 import type { FeatureContext } from '../../core/feature/feature.js';
 import type { Needs } from '../../core/feature/needs.js';
 import { majorityClockOf, replicateMemberEntries } from '@starling/telemetry/replicated/member-entries';
 import { fittingNotes, type Note, notesFile } from './kept.js';
 import { noteIdOf, withoutWithdrawn } from './note-ids.js';
-import { encodeNote, incidentNotesKind, maxNoteBytes, noteLifetimeMs, noteOfEntry } from './record.js';
+import { encodeNote, incidentNotesKind, noteLifetimeMs, noteOfEntry } from './record.js';
 
 /** All running nodes have copied a note after this time, so a new note may take its place in a full list. */
 const spreadingMs = 5 * 60_000;

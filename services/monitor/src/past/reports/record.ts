@@ -1,12 +1,11 @@
 /** The wire format of the notes that people add to incidents (PROTOCOL 6.14). */
-import { personSources, printable } from '@starling/contract';
+import { maxNoteBytes, personSources, printable } from '@starling/contract';
 import type { ReplicatedEntry } from '@starling/gossip/format';
 import { codecOf, field } from '@starling/telemetry/records/fields';
 import { type ReplicatedKind, replicatedKind } from '@starling/telemetry/replicated/entries';
 import type { Note } from './kept.js';
 import { firstItems } from '@starling/telemetry/records/shrinking';
 
-export const maxNoteBytes = 1_000;
 /** A note travels for this long. Each node that has received the note keeps its own copy. */
 export const noteLifetimeMs = 7 * 86_400_000;
 
