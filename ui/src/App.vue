@@ -63,6 +63,8 @@ useEventListener(window, 'pointerdown', () => (isUsingKeys = false));
 useEventListener(window, 'keydown', (event: KeyboardEvent) => {
   isUsingKeys = true;
   if (event.ctrlKey || event.metaKey || event.altKey || isTyping(event.target) || event.defaultPrevented) return;
+  // The focus can fall out of a dialog, whose keys must still not act on the page behind it.
+  if (!page.helpOpen && document.querySelector('dialog[open]') !== null) return;
   const keys: Readonly<Record<string, () => void>> = {
     v: () => (page.view = page.view === 'list' ? null : 'list'),
     '/': () => topBar.value?.focusSearch(),

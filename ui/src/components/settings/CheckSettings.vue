@@ -4,6 +4,7 @@ import { computed, ref, useTemplateRef, watch } from 'vue';
 import { durationText, printable } from '@starling/contract';
 import { tryCheck } from '../../api/rest.js';
 import { checkUrlsOf, plainNameOf, proposeCheckName } from '../../domain/setup-steps.js';
+import { useAction } from '../../stores/action.js';
 import { useChecks } from '../../stores/checks.js';
 import { usePage } from '../../stores/page.js';
 import type { PolicyEditing } from '../../stores/policy.js';
@@ -15,30 +16,29 @@ import CommandSteps from './CommandSteps.vue';
 const props = defineProps<{ editing: PolicyEditing }>();
 const page = usePage();
 const { answer, error } = useChecks();
+const { run } = useAction();
 const urlField = useTemplateRef('urlField');
 const typedUrl = ref('');
 const typedName = ref('');
-const removedName = ref<string | null>(null);
+const removed = ref<{ readonly name: string; readonly url: string } | null>(null);
 const outcome = ref<{ readonly text: string; readonly tone: string } | null>(null);
 
 const all = computed(() => answer.value?.checks ?? []);
 const typed = computed(() => all.value.filter(({ entrance, cause }) => entrance === undefined && cause === undefined));
 const siteCount = computed(() => all.value.filter(({ entrance }) => entrance !== undefined).length);
+const removedUrl = computed(() => (all.value.find(({ name }) => name === removed.value?.name) ?? removed.value)?.url);
 const url = computed(() => checkUrlsOf(typedUrl.value)[0] ?? '');
-const proposedName = computed(() =>
-  proposeCheckName(
-    url.value,
-    all.value.map(({ name }) => name),
-  ),
-);
+const proposedName = computed(() => proposeCheckName(url.value, props.editing.takenAmong(all.value)));
 const edit = computed(
   () => ({ action: 'add-check', name: plainNameOf(typedName.value) || proposedName.value, url: url.value }) as const,
 );
 
 async function report(pending: string, work: () => Promise<NonNullable<typeof outcome.value>>): Promise<void> {
-  if (outcome.value?.tone === 'secondary' || urlField.value?.reportValidity() !== true) return;
-  outcome.value = { text: pending, tone: 'secondary' };
-  outcome.value = await work().catch((cause: Error) => ({ text: cause.message, tone: 'failed' }));
+  if (urlField.value?.reportValidity() !== true) return;
+  await run(async () => {
+    outcome.value = { text: pending, tone: 'secondary' };
+    outcome.value = await work().catch((cause: Error) => ({ text: cause.message, tone: 'failed' }));
+  });
 }
 
 function tryIt(): Promise<void> {
@@ -70,7 +70,7 @@ async function save(): Promise<void> {
 }
 
 function closeRemoval(): void {
-  removedName.value = null;
+  removed.value = null;
   urlField.value?.focus();
 }
 
@@ -93,7 +93,7 @@ watch([() => page.action, urlField], () => page.action === 'add-check' && urlFie
           <ServiceLink class="name" :service="check.name">{{ printable(check.name) }}</ServiceLink>
           <span class="secondary">{{ printable(check.url) }}</span>
         </span>
-        <button type="button" class="link" aria-haspopup="dialog" @click="removedName = check.name">
+        <button type="button" class="link" aria-haspopup="dialog" @click="removed = check">
           Remove…<span class="visually-hidden"> {{ printable(check.name) }}</span>
         </button>
       </li>
@@ -108,15 +108,13 @@ watch([() => page.action, urlField], () => page.action === 'add-check' && urlFie
           class="field"
           inputmode="url"
           placeholder="https://… or tcp://db-1:5432"
-          maxlength="1000"
           spellcheck="false"
           autocapitalize="off"
           required
         />
       </label>
       <label
-        >Name (optional)
-        <input v-model="typedName" class="field" :placeholder="proposedName" maxlength="63" autocapitalize="off"
+        >Name (optional) <input v-model="typedName" class="field" :placeholder="proposedName" autocapitalize="off"
       /></label>
       <template v-if="editing.canEdit.value">
         <button type="button" class="button" @click="tryIt">Try it</button>
@@ -132,12 +130,13 @@ watch([() => page.action, urlField], () => page.action === 'add-check' && urlFie
       This page cannot save a check. Type a URL, and it shows you how to add the check.
     </p>
     <PolicyEditDialog
-      v-if="removedName !== null"
+      v-if="removed !== null"
       title="Remove a check"
       :editing="editing"
-      :edit="{ action: 'remove-check', name: removedName }"
+      :edit="{ action: 'remove-check', name: removed.name, seen: removedUrl ?? '' }"
+      :content="removedUrl"
       submit-text="Remove the check"
-      :done-text="`The check ${printable(removedName)} is removed.`"
+      :done-text="`The check ${printable(removed.name)} is removed.`"
       @close="closeRemoval"
     />
   </section>
