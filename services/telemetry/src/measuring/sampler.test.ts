@@ -1,6 +1,6 @@
 import { type Input, limits } from '@starling/gossip';
-import { TimerScheduler } from '@starling/runtime';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { VirtualTime } from '../feature/virtual-time.fixture.js';
 import { Sampler } from './sampler.js';
 import { readerAt } from './machine.fixture.js';
 import { droppedUserSeries } from './user-metrics.js';
@@ -178,27 +178,36 @@ it('publishes a local series only while it has a condition, and does not count i
   expect(rig.omitted).toEqual([]);
 });
 
-it('samples that keep coming early do not postpone the slow metrics for ever', async () => {
-  let nowMs = 0;
-  const readAtMs: number[] = [];
-  const clock = { now: () => ({ monotonicMs: nowMs, wallMs: nowMs }) };
+/** Samples at the given seconds, each with the seconds until the next planned sample. */
+async function slowSecondsOf(samples: readonly (readonly [second: number, nextInSeconds: number])[]) {
+  const time = new VirtualTime();
+  const seconds = { measured: [] as number[], published: [] as number[] };
   const sampler = new Sampler({
     read: () => [],
-    readSlow: () => {
-      readAtMs.push(nowMs);
-      return [];
-    },
-    judge: () => undefined,
+    readSlow: () => [],
+    judge: (_, isComplete) => isComplete && seconds.measured.push(time.monotonicMs / 1_000),
     intervalMs: 1_000,
-    nowMs: () => nowMs,
-    scheduler: new TimerScheduler(clock, () => ({ cancel: () => undefined })),
+    nowMs: () => time.monotonicMs,
+    scheduler: time.scheduler,
     identity: { name: 'a', version: '1', labels: {} },
     onOmitted: () => undefined,
   });
   await sampler.readSlow();
-  for (; nowMs <= 60_000; nowMs += 5_000) {
-    sampler.sample(15_000);
-    await Promise.resolve();
+  for (const [second, nextInSeconds] of samples) {
+    await time.advance(1_000 * second - time.monotonicMs);
+    if (sampler.sample(1_000 * nextInSeconds).some((input) => 'slowValues' in input)) seconds.published.push(second);
   }
-  expect(readAtMs).toEqual([0, 30_000, 60_000]);
+  return seconds;
+}
+
+it('samples that keep coming early do not postpone the slow metrics', async () => {
+  expect(await slowSecondsOf(Array.from({ length: 10 }, (_, i) => [7 * i, 15]))).toEqual({
+    measured: [0, 15, 30, 45, 60],
+    published: [0, 35],
+  });
+});
+
+it('the start of idle mode does not postpone the slow metrics', async () => {
+  const awake = Array.from({ length: 8 }, (_, second) => [second, 1] as const);
+  expect(await slowSecondsOf([...awake, [8, 15], [23, 15]])).toEqual({ measured: [0, 15, 23], published: [0, 23] });
 });

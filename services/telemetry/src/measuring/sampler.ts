@@ -34,9 +34,9 @@ export interface SamplerOptions {
  * which the time windows of rules depend.
  */
 const slowReadingInterval = 10;
-const minSlowReadingInterval = 2;
+export const minSlowReadingInterval = 2;
 /** Where samples are rare, the slow metrics are read this long before the next one: longer than any source is awaited. */
-const slowReadingLeadMs = limits.tickMs;
+export const slowReadingLeadMs = limits.tickMs;
 
 export class Sampler {
   readonly #options: SamplerOptions;
@@ -44,11 +44,15 @@ export class Sampler {
   #descriptor: Descriptor | null = null;
   /** The newest slow readings, until they are published. */
   #slow: readonly Reading[] | null = null;
+  /** The slow readings from between two samples. They are published only if the samples leave no time for newer readings. */
+  #unpublished: readonly Reading[] | null = null;
   #lastFast: readonly Reading[] = [];
   #lastSlow: readonly Reading[] = [];
   #intervalsSinceSlowReading = 0;
   #isSlowReadingRequested = false;
   #isReadingSlow = false;
+  #isClosed = false;
+  #slowSampledAtMs = Number.NEGATIVE_INFINITY;
   #slowReadAtMs = Number.NEGATIVE_INFINITY;
   #plannedSlowReading: Task | undefined;
   #selection: ReturnType<typeof selectSeries> | null = null;
@@ -92,8 +96,15 @@ export class Sampler {
     const slow = this.#slow;
     this.#slow = null;
     this.#planSlowReading(nextInMs);
-    if (slow !== null) return this.#sampleAll(readings, slow);
+    if (slow !== null) {
+      const inputs = this.#sampleAll(readings, slow);
+      judge([...readings, ...this.#lastSlow], true);
+      return inputs;
+    }
     judge(readings, false);
+    // Stalling peers ask for early samples without end.
+    const isOverdue = this.#options.nowMs() - this.#slowSampledAtMs >= 2 * nextInMs;
+    if (this.#unpublished !== null && isOverdue) return this.#sampleAll(readings, this.#unpublished);
     return this.#descriptor === null
       ? []
       : [{ type: 'sampled', values: sampleValuesOf(this.#descriptor.metrics, readings) }];
@@ -101,26 +112,48 @@ export class Sampler {
 
   /** Stops the planned reading. */
   close(): void {
+    this.#isClosed = true;
     this.#plannedSlowReading?.cancel();
   }
 
   #planSlowReading(nextInMs: number): void {
     // The next sample may be a tenth early.
     const intervals = Math.max(1, Math.floor((nextInMs / this.#options.intervalMs) * 1.2));
-    // Each early sample postpones the planned reading. Stalling peers ask for such samples without end.
-    const wasPlanned = this.#intervalsSinceSlowReading >= slowReadingInterval;
-    const isOverdue = wasPlanned && this.#options.nowMs() - this.#slowReadAtMs >= 2 * nextInMs;
     this.#intervalsSinceSlowReading += intervals;
     this.#plannedSlowReading?.cancel();
     const interval = this.#isSlowReadingRequested ? minSlowReadingInterval : slowReadingInterval;
     if (this.#intervalsSinceSlowReading < interval) return;
-    const delayMs = Math.max(0, nextInMs - slowReadingLeadMs);
-    if (intervals === 1 || isOverdue) void this.readSlow();
-    else this.#plannedSlowReading = this.#options.scheduler.after(delayMs, () => this.readSlow());
+    if (intervals === 1) return void this.readSlow();
+    const atMs = this.#options.nowMs() + nextInMs - slowReadingLeadMs;
+    // Where each sample has the slow metrics, an early sample or the start of idle mode must not postpone their reading.
+    const dueAtMs = this.#slowReadAtMs + nextInMs;
+    const isPostponed = intervals >= slowReadingInterval && atMs - dueAtMs > slowReadingLeadMs;
+    if (isPostponed) this.#plan(dueAtMs, () => this.#measureBetweenSamples(atMs));
+    else this.#plan(atMs, () => this.readSlow());
+  }
+
+  #plan(atMs: number, read: () => Promise<void>): void {
+    const { scheduler, nowMs } = this.#options;
+    this.#plannedSlowReading = scheduler.after(Math.max(0, atMs - nowMs()), read);
+  }
+
+  /** Gives the rules and the charts a complete measurement, and publishes nothing. */
+  async #measureBetweenSamples(nextReadingAtMs: number): Promise<void> {
+    const planned = this.#plannedSlowReading;
+    await this.readSlow();
+    const slow = this.#slow;
+    if (slow === null || this.#isClosed) return;
+    this.#slow = null;
+    this.#unpublished = slow;
+    this.#lastFast = this.#options.read();
+    this.#lastSlow = this.#selection?.withCounts(slow) ?? slow;
+    // A sample that has come during the reading has made a newer plan.
+    if (this.#plannedSlowReading === planned) this.#plan(nextReadingAtMs, () => this.readSlow());
+    this.#options.judge(this.lastReadings, true);
   }
 
   #sampleAll(fast: readonly Reading[], given: readonly Reading[]): Input[] {
-    const { identity, judge, onOmitted, idsWithCondition } = this.#options;
+    const { identity, onOmitted, idsWithCondition } = this.#options;
     const urgentIds = idsWithCondition?.() ?? [];
     const key = selectionKeyOf(identity, fast, given, urgentIds);
     const isSameSelection =
@@ -135,7 +168,8 @@ export class Sampler {
     this.#selectionKey = key;
     const isChanged = !isDeepStrictEqual(descriptor, this.#descriptor);
     this.#descriptor = descriptor;
-    judge([...fast, ...slow], true);
+    this.#unpublished = null;
+    this.#slowSampledAtMs = this.#options.nowMs();
     return [
       ...(isChanged ? [{ type: 'descriptor-changed', descriptor } as const] : []),
       {
