@@ -87,3 +87,12 @@ it('weights each value by its time, since a node measures more often while someb
   const recap = decodeRecap(run(recorder, [241, 300], () => 1));
   expect(recap?.series[0]?.day[0]).toBeCloseTo(0.2, 1);
 });
+
+it('keeps each value at its time across a restart in the middle of an interval', () => {
+  const saved = run(new Recorder(['cpu'], null, { monotonicMs: 0, wallMs }), [0, 60], () => 0.25);
+  const restarted = new Recorder(['cpu'], decodeRecap(saved), { monotonicMs: 115_000, wallMs: wallMs + 115_000 });
+  expect(decodeRecap(run(restarted, [115, 150], () => 0.5))).toMatchObject({
+    endMs: wallMs + 150_000,
+    series: [{ hour: [0.25, 0.25, undefined, 0.5, 0.5] }],
+  });
+});

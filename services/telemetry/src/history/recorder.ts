@@ -75,7 +75,10 @@ export class Recorder {
     }
     // Record the time in which the node was down as missing values. If the system clock was set back, add no missing
     // values and simply continue, so that the history stays in order.
-    const missed = Math.max(0, Math.floor((now.wallMs - recap.endMs) / stepMs));
+    const downMs = Math.max(0, now.wallMs - recap.endMs);
+    const missed = Math.floor(downMs / stepMs);
+    // Continue the intervals of the saved history, or its values would move to later times with each restart.
+    this.#endMs -= downMs % stepMs;
     for (let i = 0; i < Math.min(missed, recapSteps.day.max * ratio); i++) this.#endStep();
     // If the history was just inherited from a replaced node, the gap added above precedes this node's start. Reset
     // `ownSteps` to 0, so that the gap does not count as measured by this node.

@@ -1,7 +1,9 @@
 /** Reads a node's values from before the last day, out of its published month and year of history (PROTOCOL 4.20). */
 import { dayMs } from '@starling/contract';
 import { type LongRecap, type LongSpan, longSpans } from '../../history/format/long-recap.js';
+import type { Recap } from '../../history/format/recap.js';
 import type { TimeRange } from '../network-reader.js';
+import { measuredPeriods } from './node-past.js';
 import type { PastValues } from './resample.js';
 
 /** Returns a node's month or year of history, converted to this node's clock, or null if there is none. */
@@ -15,9 +17,17 @@ export function isLongRange({ fromMs, stepMs }: TimeRange, nowMs: number): boole
   return nowMs - fromMs > dayMs + stepMs + 60_000;
 }
 
-/** Returns each given metric's long-term history: first the month, which is finer, and then the year. */
-export function longValuesOf(read: LongRecapReader, metrics: ReadonlySet<string>): Map<string, PastValues[]> {
+/**
+ * Returns each given metric's long-term history: first the month, which is finer, and then the year.
+ * @param day the node's 24-hour history
+ */
+export function longValuesOf(
+  read: LongRecapReader,
+  metrics: ReadonlySet<string>,
+  day: Recap | null,
+): Map<string, PastValues[]> {
   const values = new Map<string, PastValues[]>();
+  const mayHaveRunAt = runningTimesOf(day);
   // A node has a fine history of about 30 days and a coarse history of a year. Use the coarse history only for older
   // times, because its daily means would hide short outages.
   const monthStartsMs = new Map<string, number>();
@@ -25,12 +35,21 @@ export function longValuesOf(read: LongRecapReader, metrics: ReadonlySet<string>
     const { endMs = 0, stepMs = 0, series = [] } = read(span) ?? {};
     for (const { metric, means, maxima } of series.filter((candidate) => metrics.has(candidate.metric))) {
       const knownUntilMs = monthStartsMs.get(metric) ?? Number.POSITIVE_INFINITY;
-      const source = { endMs, stepMs, means, maxima, isKnownAt: (atMs: number) => atMs < knownUntilMs };
+      const isKnownAt = (atMs: number): boolean => atMs < knownUntilMs && mayHaveRunAt(atMs);
+      const source = { endMs, stepMs, means, maxima, isKnownAt };
       values.set(metric, [...(values.get(metric) ?? []), source]);
       monthStartsMs.set(metric, endMs - (longSpans.month.count - 1) * longSpans.month.stepMs);
     }
   }
   return values;
+}
+
+/** A mean of two hours must not stand for a time at which the 24-hour history shows an outage, or no node yet. */
+function runningTimesOf(day: Recap | null): (atMs: number) => boolean {
+  if (day === null) return () => true;
+  const periods = measuredPeriods(day);
+  return (atMs) =>
+    atMs < day.endMs - dayMs || atMs >= day.endMs || periods.some(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs);
 }
 
 export function longMetricsOf(read: LongRecapReader): string[] {

@@ -65,7 +65,7 @@ export class NodeHistory {
   history(range: TimeRange, now: Now, metrics: ReadonlySet<string>, recent: Samples | undefined): HistorySeries[] {
     const past = this.#past(now, metrics, recent);
     if (isLongRange(range, now.wallMs))
-      for (const [id, sources] of longValuesOf((span) => this.longRecap(span, now), metrics))
+      for (const [id, sources] of longValuesOf((span) => this.longRecap(span, now), metrics, this.recap(now)))
         past.set(id, [...(past.get(id) ?? []), ...sources]);
     return [...past].map(([metric, sources]) => ({
       ...{ node: this.#node.id, name: this.#node.name, metric },

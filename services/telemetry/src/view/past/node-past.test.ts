@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { sampledValues } from './node-past.js';
+import { valueAt } from './resample.js';
 
 it.each([
   ['begins at zero', [500, 510, 0, 10]],
@@ -59,4 +60,16 @@ it('no rate begins at the zero with which a new counter is first published', () 
   const values = timesMs.map((atMs) => (atMs === 0 ? 0 : 600 + atMs / 25));
   const samples = { timesMs, waitedMs: [], values, unbrokenMs: timesMs, incarnations: timesMs.map(() => 1) };
   expect(new Set(sampledValues(samples, { type: 'counter', slow: true }, 0).means)).toEqual(new Set([undefined, 40]));
+});
+
+it('two samples with a long gap between them do not stand for that gap', () => {
+  const samples = {
+    timesMs: [0, 490_000],
+    waitedMs: [],
+    values: [1, 1],
+    unbrokenMs: [0, 255_000],
+    incarnations: [1, 1],
+  };
+  const past = sampledValues(samples, { type: 'gauge', slow: true }, 0);
+  expect([0, 250_000, 490_000].map((atMs) => valueAt([past], atMs))).toEqual([1, undefined, 1]);
 });

@@ -69,7 +69,7 @@ export function sampledValues(
     endMs: (timesMs.at(-1) ?? 0) + offsetMs,
     // Treat each value as covering 25 % more than the usual time between values, so that a slightly late value leaves
     // no gap in a chart.
-    stepMs: 1.25 * usualInterval(timesMs),
+    stepMs: 1.25 * usualInterval(filled),
     timesMs: timesMs.map((atMs) => atMs + offsetMs),
     means,
   };
@@ -128,13 +128,15 @@ function withSkippedValues(
 }
 
 /**
- * Returns the median of up to 30 intervals between samples. The median ignores long gaps in which the node was away.
+ * Returns the lower median of up to 30 intervals between samples. The median ignores long gaps in which the node or the
+ * series was away. A single interval may be such a gap, and so does not count.
  */
-function usualInterval(timesMs: readonly number[]): number {
+function usualInterval({ timesMs, followsBreak }: FilledValues): number {
   const skipped = Math.ceil(timesMs.length / 30);
   const intervals: number[] = [];
-  for (let i = 1; i < timesMs.length; i += skipped) intervals.push((timesMs[i] ?? 0) - (timesMs[i - 1] ?? 0));
-  return intervals.sort((a, b) => a - b)[intervals.length >> 1] ?? 1_000;
+  for (let i = 1; i < timesMs.length; i += skipped)
+    if (followsBreak[i] !== true) intervals.push((timesMs[i] ?? 0) - (timesMs[i - 1] ?? 0));
+  return intervals.length < 2 ? 1_000 : (intervals.sort((a, b) => a - b)[(intervals.length - 1) >> 1] as number);
 }
 
 /** Returns the periods in which the node has values, oldest first. */
