@@ -56,7 +56,9 @@ export class DelayedCounters {
   add(kind: number, bundle: SampleBundle, atMs: number, store: (link: SampleContext) => number | undefined): void {
     if (kind === kinds.sample) this.#checkContinuity(bundle, atMs);
     const chain = kind === kinds.sample ? this.#fast : this.#slow;
-    chain.newest = store({ previous: chain.newest, isAfterBreak: chain.isBroken });
+    // A slow sample may be added before the sample that shows the break.
+    const isAfterBreak = chain.isBroken || this.#followsBreak(bundle, atMs);
+    chain.newest = store({ previous: chain.newest, isAfterBreak });
     chain.isBroken = false;
   }
 
@@ -66,10 +68,15 @@ export class DelayedCounters {
     delayCounters(values, lists.slowMetrics, this.#stepAt(this.#slow, samples, nowMs));
   }
 
+  #followsBreak({ incarnation }: SampleBundle, atMs: number): boolean {
+    return incarnation !== this.#incarnation || atMs > this.#overdueAtMs;
+  }
+
   /** Breaks both chains after a restart, a missing sample, or a wrong arrival time caused by a stall of this node. */
-  #checkContinuity({ incarnation, timeMs, lifetimeMs }: SampleBundle, atMs: number): void {
+  #checkContinuity(bundle: SampleBundle, atMs: number): void {
+    const { incarnation, timeMs, lifetimeMs } = bundle;
     const isMisdated = Math.abs(atMs - timeMs - this.#clockOffsetMs) > arrivalMarginMs;
-    if (incarnation !== this.#incarnation || atMs > this.#overdueAtMs || isMisdated) {
+    if (this.#followsBreak(bundle, atMs) || isMisdated) {
       this.#fast.isBroken = true;
       this.#slow.isBroken = true;
     }
