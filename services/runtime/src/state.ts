@@ -25,6 +25,8 @@ export interface State<Value> {
   track(current: () => Value): void;
   /** Saves the present value now, unless the file already has that value. Never rejects. */
   save(): Promise<void>;
+  /** Brings the next minute's save forward, if the file `hasMeasurements`. Never rejects. */
+  checkpoint?(): Promise<void>;
 }
 
 /** The parts from which the schemas of stored files are built. */
@@ -88,5 +90,6 @@ export async function openState<Value, Stored>(
       file.keepSaved?.(() => formatState(declaration, current()));
     },
     save,
+    checkpoint: async () => file.checkpoint?.(),
   };
 }

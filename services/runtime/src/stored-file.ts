@@ -28,6 +28,8 @@ export interface StoredFile {
   write(text: string): Promise<void>;
   /** Names the function that returns the present content, which is then on the disk within a minute. */
   keepSaved?(current: () => string): void;
+  /** Puts the content of `keepSaved` on the disk now, which costs much less than `write`. Never rejects. */
+  checkpoint?(): Promise<void>;
   /** True if the last completed `write` has failed, as on a full disk. The file then has its previous content. */
   readonly hasWriteError?: boolean;
 }

@@ -80,7 +80,7 @@ class Machine {
     const now = clock.now();
     const changes = monitor.update(applications.readings(), true, now);
     for (const { id, value } of changes?.begun ?? []) this.fired.push([id.split(':')[0] ?? '', value]);
-    this.disk.store.record(recorder.measure(applications.series(), now.monotonicMs), true, now, recorder.gaps);
+    this.disk.store.record(recorder.measure(applications.series(), now.monotonicMs, true), true, now, recorder.gaps);
     await this.disk.store.settled();
   }
 }

@@ -93,7 +93,7 @@ export class RunningFeatures {
   onReadings(readings: readonly Reading[], isComplete: boolean, monotonicMs: number): void {
     const series = isComplete ? this.#running.flatMap((feature) => feature.series?.() ?? []) : [];
     for (const feature of this.#running) feature.onReadings?.(readings, isComplete, series);
-    const values = this.#recorder.measure([...readings, ...series], monotonicMs);
+    const values = this.#recorder.measure([...readings, ...series], monotonicMs, isComplete);
     for (const feature of this.#running) feature.onRecorded?.(values, isComplete, this.#recorder.gaps);
   }
 

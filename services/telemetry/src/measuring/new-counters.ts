@@ -16,7 +16,8 @@ interface FirstRead {
 }
 
 export class NewCounters {
-  readonly #seen = new BoundedMap<string, true>(maxRememberedCounters);
+  /** The time of the last round that has had each counter. */
+  readonly #seenAtMs = new BoundedMap<string, number>(maxRememberedCounters);
   /** The sources that the previous round could not read whole; null before the first round. */
   #troubledSources: ReadonlySet<string> | null = null;
   #roundMs = 0;
@@ -41,8 +42,12 @@ export class NewCounters {
       if (metric.type !== 'counter' || rank !== 'user' || typeof value !== 'number') return measurement;
       const wasAbsent = troubled !== null && !sources.some((source) => troubled.has(source));
       const id = metricId(metric);
-      const isNew = wasAbsent && !this.#seen.has(id);
-      this.#seen.set(id, true);
+      const seenAtMs = this.#seenAtMs.get(id);
+      const isNew = wasAbsent && seenAtMs === undefined;
+      this.#seenAtMs.set(id, nowMs);
+      // A counter that returns keeps its total, which the rules compare with its earlier total.
+      if (wasAbsent && seenAtMs !== undefined && seenAtMs < previousMs)
+        return { ...measurement, readAtMs: nowMs, beganAtMs: previousMs };
       if (isNew && isFirstEvents(value)) {
         this.#firstReads.set(id, { total: value, atMs: nowMs, absentAtMs: previousMs });
         return { ...measurement, value: 0, readAtMs: previousMs };

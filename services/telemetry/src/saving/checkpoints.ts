@@ -78,6 +78,7 @@ export class Checkpoints {
         read: (parse) => file.read((text) => parse(this.#recover(measured, text))),
         write: (text) => this.#replace(measured, text),
         keepSaved: (current) => void (measured.current = current),
+        checkpoint: () => this.#saveUnlessRunning(),
         get hasWriteError(): boolean {
           return file.hasWriteError === true;
         },

@@ -54,7 +54,8 @@ export const seriesFeature: Provider<
     const self = context.self.id;
     const removed = new RemovedMachines(await context.state(removedMachinesFile), () => context.network.statuses());
     const savedLosses = await context.state(lossesFile);
-    const store = new SeriesStore(context.blockStorage, seriesLimit, new Losses(savedLosses.loaded));
+    const losses = new Losses(savedLosses.loaded, () => savedLosses.checkpoint?.());
+    const store = new SeriesStore(context.blockStorage, seriesLimit, losses);
     savedLosses.track(() => store.losses.saved);
     context.handOver(removedMachinesFile, {
       current: () => removed.list,

@@ -14,7 +14,13 @@ import {
   type ValuesAnswer,
   type ValuesQuestion,
 } from './payloads.js';
-import { type HistorySources, networkTimeMs, readReplicated } from './replicated-series.js';
+import {
+  firstCoverageOf,
+  type HistorySources,
+  networkTimeMs,
+  readReplicated,
+  type ReplicatedSeries,
+} from './replicated-series.js';
 import { tiers } from './store/layout.js';
 import { levelOf, type StepRange } from './store/series-file.js';
 import type { SeriesStore, StoredSeries } from './store/series-store.js';
@@ -123,6 +129,7 @@ export class OwnAnswers {
     };
     const earlier = new Map(replicated.map((found) => [found.id, found]));
     const unmeasured = new Uint8Array(question.range.steps);
+    const filled: (Omit<ReplicatedSeries, 'unit'> & Pick<Line, 'partial'>)[] = [];
     let filledSteps = 0;
     let storeBeginning: Beginning | undefined;
     const visit = ({ id, entry }: StoredSeries, steps: StepValues, beginning: Beginning): void => {
@@ -131,15 +138,20 @@ export class OwnAnswers {
       filledSteps = Math.max(filledSteps, past.length);
       if (beginning.rowStep < (storeBeginning?.rowStep ?? Infinity)) storeBeginning = beginning;
       earlier.delete(id);
-      add(entry.attributes, steps);
+      if (past.length === 0) add(entry.attributes, steps);
+      else filled.push({ id, labels: entry.attributes, ...steps });
     };
     const { store } = this.#options;
     await store.read(series, question.range, question.statistic, visit, unmeasured);
     // A series that the store lacks has ended before the store began, unless a limit has kept the series out.
     const end = store.losses.cutOf(question.metric) === undefined ? storeBeginning : undefined;
-    for (const { labels, values } of earlier.values()) {
+    for (const { id, labels, values } of earlier.values()) {
       const { length } = end === undefined ? values : valuesBefore(end, values);
-      add(labels, { values: values.fill(Number.NaN, length) });
+      filled.push({ id, labels, values: values.fill(Number.NaN, length) });
+    }
+    for (const one of filled) {
+      const first = await firstCoverageOf(this.#options, this.#options.self, question, one);
+      add(one.labels, { values: one.values, partial: new Map([...first, ...(one.partial ?? [])]) });
     }
     for (const { values } of replicated)
       for (let step = 0; step < filledSteps; step++) if (!Number.isNaN(values[step])) unmeasured[step] = 0;

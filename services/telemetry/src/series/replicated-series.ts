@@ -6,6 +6,7 @@ import { isTimestamp } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { FeatureContext } from '../feature/feature.js';
 import type { Needs } from '../feature/needs.js';
+import { type Coverage, wholeSpan } from './coverage.js';
 import { type Labels, matchesFilter, readFilter, splitMetricId } from './label-filter.js';
 import { LineTotals, lineNameOf } from './lines.js';
 import type { ValuesAnswer, ValuesQuestion } from './payloads.js';
@@ -27,6 +28,9 @@ const unitsOfChecks: ReadonlyMap<string, string> = new Map([
   ['starling.check.up', '1'],
   ['starling.check.duration', 's'],
 ]);
+
+/** The search for the beginning of a series divides a step into so many parts, until a part is as short as this. */
+const narrowing = { parts: 60, finestMs: 30_000 } as const;
 
 /** Returns the Unix time by the clock of most nodes, which all questions use. */
 export function networkTimeMs(clock: HistorySources['clock']): number {
@@ -52,6 +56,35 @@ export async function readReplicated(
     const isWanted = matchesFilter(labels, filter) && !values.some((value) => isTimestamp(value, unit, name));
     return isWanted ? { id, labels, unit, values } : [];
   });
+}
+
+/**
+ * Returns the coverage of the step in which a replicated series begins. As a whole step, the first seconds of a new machine
+ * would outweigh all other machines in a sum.
+ */
+export async function firstCoverageOf(
+  sources: HistorySources,
+  node: NodeId,
+  question: ValuesQuestion,
+  { id, values }: Pick<ReplicatedSeries, 'id' | 'values'>,
+): Promise<Map<number, Coverage>> {
+  const { fromMs, stepMs } = question.range;
+  const step = firstStepOf(values);
+  if (step === -1) return new Map();
+  let part = { fromMs: fromMs + step * stepMs, stepMs };
+  while (part.stepMs > narrowing.finestMs) {
+    const range = { fromMs: part.fromMs, stepMs: part.stepMs / narrowing.parts, steps: narrowing.parts };
+    const finer = (await readReplicated(sources, node, { ...question, range })).find((one) => one.id === id);
+    const first = finer === undefined ? -1 : firstStepOf(finer.values);
+    // A series that no part shows has begun in the last moments of the step.
+    part = { fromMs: range.fromMs + (first === -1 ? range.steps - 1 : first) * range.stepMs, stepMs: range.stepMs };
+  }
+  const from = Math.floor(wholeSpan * ((part.fromMs - fromMs) / stepMs - step));
+  return new Map(from > 0 ? [[step, [[from, wholeSpan]]]] : []);
+}
+
+function firstStepOf(values: Float64Array): number {
+  return values.findIndex((value) => !Number.isNaN(value));
 }
 
 /** Returns the answer that the replicated history gives in the place of a machine, or null if it has no value. */

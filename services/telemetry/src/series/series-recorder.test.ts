@@ -25,3 +25,16 @@ it("a replica's number that is used again has no rate for the time in which no r
     recorder.measure([{ metric, value, source: applicationSource('web') }], 1_000 * second).map((one) => one.value);
   expect([ratesAt(0, 7_000), ratesAt(15, 7_450), ratesAt(215, 450), ratesAt(230, 900)]).toEqual([[], [30], [], [30]]);
 });
+
+it.each([
+  ['has passed its old total', { value: 500 }, []],
+  ['has a large new total', { value: 5_000 }, []],
+  ['has its first few events', { value: 30, beganAtMs: 135_000 }, [2]],
+])('a counter that returns and %s has no rate for the time of its absence', (_, reading, rates) => {
+  const recorder = new SeriesRecorder();
+  const metric = { name: 'jobs_total', attributes: {}, unit: '1', type: 'counter' } as const;
+  recorder.measure([{ metric, value: 380 }], 0, true);
+  recorder.measure([], 135_000, true);
+  expect(recorder.measure([{ metric, ...reading }], 150_000, true).map(({ value }) => value)).toEqual(rates);
+  expect(recorder.measure([{ metric, value: reading.value + 600 }], 165_000, true)).toMatchObject([{ value: 40 }]);
+});

@@ -4,12 +4,11 @@
  */
 import { metricId } from '@starling/gossip';
 import { isOfApplication } from '../measuring/application-source.js';
-import { Increase } from '../measuring/increase.js';
+import { Increase, isFirstEvents } from '../measuring/increase.js';
 import { machineSource, type MeasurementGaps, noGaps, type RecordedValue, type SeriesReading } from './series.js';
 
 /** A reading of a collector, or of the hook `series`. */
-interface RecorderInput extends Pick<SeriesReading, 'metric' | 'value'> {
-  readonly readAtMs?: number;
+interface RecorderInput extends Pick<SeriesReading, 'metric' | 'value' | 'readAtMs'> {
   readonly beganAtMs?: number;
   readonly source?: string;
   readonly sources?: readonly string[] | undefined;
@@ -27,6 +26,8 @@ interface Tracked extends Writable<RecordedValue> {
   /** The monotonic times of the last reading, and of the last reading with a value. */
   seenAtMs: number;
   readAtMs: number;
+  /** The time of the last complete measurement that lacked the series; null if the series has had a value since. */
+  absentAtMs: number | null;
 }
 
 /** The recorder forgets a series that has had no reading for this time. */
@@ -39,9 +40,13 @@ export class SeriesRecorder {
   gaps: MeasurementGaps = noGaps;
   readonly #series = new Map<string, Tracked>();
   #sweptAtMs = 0;
+  #completeAtMs = Number.NEGATIVE_INFINITY;
 
-  /** Returns the values of one measurement. They are valid until the next call. */
-  measure(readings: readonly RecorderInput[], monotonicMs: number): RecordedValue[] {
+  /**
+   * Returns the values of one measurement. They are valid until the next call.
+   * @param isComplete true if the readings have every series that exists
+   */
+  measure(readings: readonly RecorderInput[], monotonicMs: number, isComplete: boolean = false): RecordedValue[] {
     const values: RecordedValue[] = [];
     const unknown: RecordedValue[] = [];
     const cutMetrics = new Set<string>();
@@ -55,6 +60,7 @@ export class SeriesRecorder {
       if (reading.isInterrupted ?? hasRestarted(series, reading)) interruptedSources.add(series.source);
     }
     this.gaps = { unknown, cutMetrics, interruptedSources };
+    if (isComplete) this.#completeAtMs = monotonicMs;
     this.#sweep(monotonicMs);
     return values;
   }
@@ -79,7 +85,7 @@ export class SeriesRecorder {
     if (series?.metric.unit !== metric.unit || series.metric.type !== metric.type) {
       series = trackedOf(id, input);
       this.#series.set(id, series);
-    }
+    } else if (series.seenAtMs < this.#completeAtMs) series.absentAtMs = this.#completeAtMs;
     series.seenAtMs = nowMs;
     series.isPrivate = input.rank === 'local';
     return series;
@@ -93,7 +99,8 @@ function hasRestarted({ increase }: Tracked, { rank, value }: RecorderInput): bo
 
 /** Returns true if the series has a new value. */
 function update(series: Tracked, { value, beganAtMs }: RecorderInput, nowMs: number): boolean {
-  const elapsedMs = nowMs - (beganAtMs ?? series.readAtMs);
+  const { absentAtMs } = series;
+  const elapsedMs = nowMs - (beganAtMs ?? absentAtMs ?? series.readAtMs);
   if (value === undefined || !Number.isFinite(value)) {
     // A series that has long been without a value begins anew, like a series that the recorder has forgotten.
     if (elapsedMs > forgetMs) series.readAtMs = Number.NEGATIVE_INFINITY;
@@ -102,11 +109,16 @@ function update(series: Tracked, { value, beganAtMs }: RecorderInput, nowMs: num
   const isFirst = series.readAtMs === Number.NEGATIVE_INFINITY;
   const increase = series.increase?.next(value);
   series.readAtMs = nowMs;
+  series.absentAtMs = null;
   series.seconds = isFirst ? 1 : Math.max(elapsedMs / 1_000, 0.001);
   // A rate needs an earlier total.
   if (increase !== undefined && (isFirst || elapsedMs <= 0)) return false;
+  const isReset = series.increase?.change === 'reset';
+  // A counter that returns may have begun anew and passed its old total, so only its first few events count.
+  const hasFirstEvents = isReset && beganAtMs !== undefined && isFirstEvents(value);
+  if (increase !== undefined && absentAtMs !== null && !hasFirstEvents) return false;
   // The total under a replica's number falls only when that number is used again, so the series did not exist in between.
-  if (series.increase?.change === 'reset' && isOfApplication([series.source])) return false;
+  if (isReset && isOfApplication([series.source])) return false;
   series.value = increase === undefined ? value : increase / series.seconds;
   return true;
 }
@@ -124,5 +136,6 @@ function trackedOf(id: string, { metric, source, sources, rank }: RecorderInput)
     increase: metric.type === 'counter' ? new Increase('program') : null,
     seenAtMs: 0,
     readAtMs: Number.NEGATIVE_INFINITY,
+    absentAtMs: null,
   };
 }

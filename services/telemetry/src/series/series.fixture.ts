@@ -21,9 +21,13 @@ export class VirtualStore {
   readonly disk = new MemoryBlocks();
   wallMs = startMs;
   monotonicMs = 0;
-  readonly #losses = new Losses();
+  readonly #losses: Losses;
   store!: SeriesStore;
   #recorder = new SeriesRecorder();
+
+  constructor(saveLosses?: () => unknown) {
+    this.#losses = new Losses(null, saveLosses);
+  }
 
   /** Starts on the same disk. Without an earlier `store.close()`, this is a power cut. */
   async start(limit?: number, storage: BlockStorage = this.disk): Promise<this> {
@@ -38,9 +42,15 @@ export class VirtualStore {
     for (let passedMs = 0; passedMs < minutes * minuteMs; passedMs += stepMs) {
       this.wallMs += stepMs;
       this.monotonicMs += stepMs;
-      this.store.record(this.#recorder.measure(read(), this.monotonicMs), true, this, this.#recorder.gaps);
+      this.store.record(this.#recorder.measure(read(), this.monotonicMs, true), true, this, this.#recorder.gaps);
       await this.store.settled();
     }
+  }
+
+  /** Lets time pass without a measurement. */
+  wait(seconds: number): void {
+    this.wallMs += 1_000 * seconds;
+    this.monotonicMs += 1_000 * seconds;
   }
 
   /** Returns the values of each service from `startMs` on, with null for a missing value. */

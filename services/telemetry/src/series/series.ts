@@ -17,6 +17,8 @@ export interface SeriesReading {
    * a chart marks. A series without a reading does not exist at that moment, and adds nothing to a sum.
    */
   readonly value: number | undefined;
+  /** The monotonic time for which the total of a counter holds, if that time precedes the measurement. */
+  readonly readAtMs?: number;
   /** Sources share the room of the store evenly when it is full. Examples are `services`, `sites` and `app shop/api`. */
   readonly source: string;
   /** The name of the container or pod that has this series at present (replica-numbers.ts). */

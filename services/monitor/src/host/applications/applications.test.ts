@@ -8,6 +8,7 @@ import { findUnusedPatterns } from '../../core/rules/selection.js';
 import { readPage } from '../../platform/probes/read-page.js';
 import { VirtualTime } from '../../../../telemetry/src/feature/virtual-time.fixture.js';
 import { selectSeries } from '@starling/telemetry/measuring/selection';
+import { SeriesRecorder } from '@starling/telemetry/series/series-recorder';
 import { Applications } from './applications.js';
 import { openMetricsPage, openTelemetryPage, pythonPage } from './client-pages.fixture.js';
 import type { Page, Target } from './target.js';
@@ -413,4 +414,31 @@ it('the pages of real client libraries are kept whole, without their times of cr
         .match(/otel_scope\w+/g),
     ),
   ]).toEqual([[], new Set(['otel_scope_name'])]);
+});
+
+it('a replica that starts, leaves and returns has only its true rate, and each start is marked', async () => {
+  const recorder = new SeriesRecorder();
+  const rates: number[] = [];
+  const marks: number[] = [];
+  for (const [round, id] of ['', 'a', 'a', 'a', 'a', '', '', '', 'b', 'b', 'b'].entries()) {
+    pages = { [id]: `orders_total ${5_000 + 90 * round}\n` };
+    await applications.scrape(id === '' ? [] : [target(id)]);
+    time.monotonicMs += 10_000;
+    rates.push(...recorder.measure(applications.series(), time.monotonicMs, true).map(({ value }) => value));
+    if (recorder.gaps.interruptedSources.size > 0) marks.push(round);
+    time.monotonicMs += 5_000;
+  }
+  expect(rates).toEqual([6, 6, 6, 6]);
+  expect(marks).toEqual([1, 2, 5, 8, 9]);
+});
+
+it('a late measurement is marked if a replica has changed since the previous measurement', async () => {
+  pages = { a: 'orders_total 5000\n', b: 'orders_total 5000\n' };
+  await rounds([target('a')], 2);
+  applications.series();
+  await rounds([target('b')], 3);
+  expect([applications.series(), applications.series()]).toMatchObject([
+    [{ isInterrupted: true }],
+    [{ isInterrupted: false }],
+  ]);
 });

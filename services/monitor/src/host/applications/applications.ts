@@ -31,6 +31,9 @@ interface Tools {
 export class Applications {
   readonly #tools: Tools;
   readonly #byService = new Map<string, Application>();
+  /** The monotonic time of the recorder's last measurement. */
+  #recordedAtMs = Number.NEGATIVE_INFINITY;
+  #isFirstRound = true;
 
   constructor(tools: Tools) {
     this.#tools = tools;
@@ -50,8 +53,11 @@ export class Applications {
       index < replicas ? target : { ...target, page: tooMany },
     );
     const byService = groupBy(admitted, ({ service }) => service);
+    const isFirstRound = this.#isFirstRound;
+    this.#isFirstRound = false;
     for (const service of byService.keys()) {
-      const application = this.#byService.get(service) ?? new Application(service, this.#tools.labelSecret);
+      const application =
+        this.#byService.get(service) ?? new Application(service, this.#tools.labelSecret, isFirstRound);
       application.seenAtMs = nowMs;
       this.#byService.set(service, application);
     }
@@ -66,16 +72,20 @@ export class Applications {
   /** Returns the series for the recorder. */
   series(): SeriesReading[] {
     const nowMs = this.#tools.clock.now().monotonicMs;
-    return [...this.#byService.values()].flatMap(({ stored, source, state, cutMetrics, interruptedUntilMs }) =>
-      stored.flatMap((one) => {
+    const sinceMs = this.#recordedAtMs;
+    this.#recordedAtMs = nowMs;
+    return [...this.#byService.values()].flatMap((application) => {
+      const { stored, source, state, cutMetrics, interruptedUntilMs, risesUntilMs } = application;
+      const isInterrupted = sinceMs < interruptedUntilMs;
+      return stored.flatMap((one) => {
         const { metric } = one;
-        const isInterrupted = nowMs < interruptedUntilMs;
         // The counters of an application that has left stay until the recorder has their last increase.
-        if (state === 'left' && (metric.type === 'gauge' || !isInterrupted)) return [];
+        if (state === 'left' && (metric.type === 'gauge' || sinceMs >= risesUntilMs)) return [];
         const value = state === 'known' || state === 'left' ? one.read('recorder', nowMs) : undefined;
-        return { metric, value, source, isCut: cutMetrics.has(metric.name), isInterrupted };
-      }),
-    );
+        const readAtMs = state === 'left' ? Math.min(nowMs, risesUntilMs) : nowMs;
+        return { metric, value, readAtMs, source, isCut: cutMetrics.has(metric.name), isInterrupted };
+      });
+    });
   }
 
   /** Returns the series for the rules. An unknown value with a reason keeps a condition, and raises no `no-data`. */
@@ -121,13 +131,17 @@ class Application {
   seenAtMs = 0;
   /** The monotonic time until which the rates are too low, because a replica has started or ended. */
   interruptedUntilMs = Number.NEGATIVE_INFINITY;
-  /** The ids of the replicas whose counters the last round has followed; null before the first page. */
-  #followedIds: string | null = null;
+  /** The monotonic time until which the totals rise by the increases of the last pages. */
+  risesUntilMs = Number.NEGATIVE_INFINITY;
+  /** The ids of the replicas whose counters the last round has followed; null until an older application answers. */
+  #followedIds: string | null;
   readonly #names: SeriesNames;
   /** The replicas by their ids, oldest first. */
   readonly #replicas = new Map<string, Replica>();
 
-  constructor(service: string, labelSecret: Uint8Array) {
+  /** @param isOlder true if the application has run before the node started */
+  constructor(service: string, labelSecret: Uint8Array, isOlder: boolean) {
+    this.#followedIds = isOlder ? null : '';
     this.#names = new SeriesNames(service, labelSecret);
     this.source = applicationSource(service);
   }
@@ -151,6 +165,7 @@ class Application {
     }
     this.lostReplicas = namesOf(results.filter(({ replica }) => failedMs(replica, nowMs) >= heldMs));
     this.state = stateOf(results, this.lostReplicas);
+    if (this.state === 'left') for (const one of this.series.flatMap(({ replicas }) => replicas)) one.end();
     this.#noteInterruption(results, nowMs);
     const obstacles = results.flatMap(({ obstacle, replica }) =>
       obstacle?.reason === 'app-metrics-unreadable' && failedMs(replica, nowMs) < startupMs ? [] : (obstacle ?? []),
@@ -166,8 +181,8 @@ class Application {
     if (this.#followedIds === null && followed.length === 0) return;
     const ids = followed.map(({ target }) => target.id).join();
     const hasChanged = ids !== (this.#followedIds ?? ids) || results.some(({ lacksEvents }) => lacksEvents === true);
-    // The total rises during the next interval, and the recorder reads that total up to one interval later.
-    if (hasChanged) this.interruptedUntilMs = nowMs + 2 * scrapeIntervalMs;
+    // The total rises by the increases of this round during the next interval.
+    if (hasChanged) this.interruptedUntilMs = nowMs + scrapeIntervalMs;
     this.#followedIds = ids;
   }
 
@@ -193,6 +208,7 @@ class Application {
     const { series, cutMetrics } = combineSamples(this.series, round, room);
     const present = series.flatMap(({ isAbsent, replicas }) => (isAbsent ? [] : replicas));
     this.series = series;
+    this.risesUntilMs = nowMs + scrapeIntervalMs;
     this.stored = present.slice(0, share);
     const unstored = present.slice(share).map(({ metric }) => metric.name);
     // A replica that has never answered has no series whose unknown values would mark a chart.

@@ -57,6 +57,11 @@ export class ReplicaSeries {
     return reader === 'rules' ? this.#total.promptValueAt(nowMs) : this.#total.valueAt(nowMs);
   }
 
+  /** Call it when the application has left the machine. */
+  end(): void {
+    this.#total?.end();
+  }
+
   /** @param samples the samples of this series from the replica that has the number */
   add(samples: readonly Sample[], { failing, atMs }: Round): void {
     this.#gauge = samples[0]?.value;

@@ -34,6 +34,11 @@ export class RisingTotal {
     return value === undefined ? undefined : Math.max(value, this.#followsRest ? this.#total : this.#earlierTotal);
   }
 
+  /** Call it when the last replica has left. The first page of the next replica then gives no rate of zero. */
+  end(): void {
+    this.#hasBegun = false;
+  }
+
   /**
    * Adds the increases of one round. NaN stands for an unknown increase, and `spanMs` is the time that an increase covers.
    * @param isWhole false if the round lacks a replica

@@ -26,6 +26,8 @@ const entryHeaderBytes = 8;
 const maxSourceBytes = 64;
 
 export const minuteMs = 60_000;
+/** A shorter first minute of a new store joins the second minute, because it would lack the series of the slower sources. */
+export const minFirstRowMs = 45_000;
 /** The resolutions, finest first. Each ring has spare rows for restarts and for steps of the clock. */
 export const tiers = [
   { stepMs: minuteMs, rows: 1_500 },

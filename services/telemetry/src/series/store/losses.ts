@@ -1,4 +1,7 @@
-/** Remembers when stored values are too low: a limit has left out series, or a restart has lost the last events of a program. */
+/**
+ * Remembers when stored values are too low: a limit has left out series, or a restart has lost the last events of a program.
+ * It also remembers when the store began, so that an outage before the first saved row differs from a later start.
+ */
 import { BoundedMap } from '@starling/gossip';
 import { type StateDeclaration, stored } from '../../feature/state.js';
 import { minuteMs, storedSourceOf } from './layout.js';
@@ -21,6 +24,7 @@ export interface Cut {
 export interface SavedLosses {
   readonly cuts: readonly Cut[];
   readonly interruptions: readonly Interruption[];
+  readonly beganAtMs?: number;
 }
 
 export const lossesFile: StateDeclaration<SavedLosses> = {
@@ -28,10 +32,13 @@ export const lossesFile: StateDeclaration<SavedLosses> = {
   maxBytes: 1_048_576,
   content: 'times in which series are incomplete',
   hasMeasurements: true,
-  schema: stored.object({
-    cuts: stored.list(stored.object({ metric: stored.text, fromMs: stored.time, untilMs: stored.time })),
-    interruptions: stored.list(stored.object({ source: stored.text, fromMs: stored.time, toMs: stored.time })),
-  }),
+  schema: stored.object(
+    {
+      cuts: stored.list(stored.object({ metric: stored.text, fromMs: stored.time, untilMs: stored.time })),
+      interruptions: stored.list(stored.object({ source: stored.text, fromMs: stored.time, toMs: stored.time })),
+    },
+    { beganAtMs: stored.time },
+  ),
 };
 
 const maxCutMetrics = 2_000;
@@ -42,14 +49,35 @@ const negligibleShare = 0.1;
 export class Losses {
   readonly #cuts = new BoundedMap<string, Cut>(maxCutMetrics);
   readonly #interruptions: Interruption[];
+  readonly #save: () => unknown;
+  #hasNewInterruption = false;
+  #beganAtMs: number | undefined;
 
-  constructor(saved: SavedLosses | null = null) {
+  /** @param save puts the losses on the disk at once */
+  constructor(saved: SavedLosses | null = null, save: () => unknown = () => undefined) {
+    this.#save = save;
+    this.#beganAtMs = saved?.beganAtMs;
     for (const cut of saved?.cuts ?? []) this.#cuts.set(cut.metric, cut);
     this.#interruptions = [...(saved?.interruptions ?? [])];
   }
 
   get saved(): SavedLosses {
-    return { cuts: [...this.#cuts.values()], interruptions: this.#interruptions };
+    const beganAtMs = this.#beganAtMs;
+    return {
+      cuts: [...this.#cuts.values()],
+      interruptions: this.#interruptions,
+      ...(beganAtMs !== undefined && { beganAtMs }),
+    };
+  }
+
+  /** The Unix time of the store's first measurement; undefined for a store that release 0.9.0 has created. */
+  get beganAtMs(): number | undefined {
+    return this.#beganAtMs;
+  }
+
+  noteBeginning(atMs: number): void {
+    this.#beganAtMs = Math.round(atMs);
+    this.#save();
   }
 
   cutOf(metric: string): Cut | undefined {
@@ -66,8 +94,15 @@ export class Losses {
     });
   }
 
+  /** Call it when a minute is saved. Otherwise a crash could leave a rate that is too low without its mark. */
+  saveInterruptions(): void {
+    if (this.#hasNewInterruption) this.#save();
+    this.#hasNewInterruption = false;
+  }
+
   /** @param fromMs the Unix time at which the interrupted minute begins */
   noteInterruption(wholeSource: string, fromMs: number): void {
+    this.#hasNewInterruption = true;
     const source = storedSourceOf(wholeSource);
     const toMs = fromMs + minuteMs;
     const last = this.#interruptions.filter((interruption) => interruption.source === source).at(-1);

@@ -3,7 +3,7 @@
  * memory. A start rebuilds the open half hour and day from the finer rows, so they need no writes of their own.
  */
 import type { BlockFile } from '../../feature/block-storage.js';
-import { shareOf, whole, type Window } from '../coverage.js';
+import { shareOf, whole, wholeSpan, type Window } from '../coverage.js';
 import { decodeValue } from '../value-code.js';
 import {
   decodeEntry,
@@ -26,6 +26,8 @@ export interface SlotSeries extends Entry {
   readonly slot: number;
   /** The sequence of the newest row with a value of the series. */
   lastSequence: number;
+  /** True if the series existed at the end of the newest closed minute. */
+  isOngoing: boolean;
 }
 
 export type { Statistic, StepRange };
@@ -55,7 +57,7 @@ export class SeriesFile {
     await this.#file.read(0, entries);
     const all = this.slots.flatMap((_, slot): SlotSeries[] => {
       const entry = decodeEntry(entries.subarray(slot * entryBytes, (slot + 1) * entryBytes));
-      return entry === null ? [] : [{ ...entry, slot, lastSequence: 0 }];
+      return entry === null ? [] : [{ ...entry, slot, lastSequence: 0, isOngoing: false }];
     });
     for (const series of all) this.slots[series.slot] = series;
     for (const level of [2, 1, 0] as const) await this.#loadTier(level, all);
@@ -67,9 +69,14 @@ export class SeriesFile {
   async #loadTier(level: 0 | 1 | 2, all: readonly SlotSeries[]): Promise<void> {
     const rolledUpTo = this.#tiers[level + 1]?.ring.sequence ?? Number.POSITIVE_INFINITY;
     const unrolled: Row[] = [];
+    let newestSequence = 0;
     await this.#tiers[level].ring.load((row) => {
       const { bytes, header } = row;
       if (header.sequence > rolledUpTo) unrolled.push({ ...row, bytes: bytes.slice() });
+      if (level === 0 && header.sequence > newestSequence) {
+        newestSequence = header.sequence;
+        this.#noteOngoing(row);
+      }
       for (const series of all)
         if (header.sequence > series.lastSequence && hasValue(bytes, header, series))
           series.lastSequence = header.sequence;
@@ -83,9 +90,17 @@ export class SeriesFile {
     return this.#sequence - series.lastSequence;
   }
 
-  /** Returns true if the series has had a value so recently that it may still exist. */
-  isRecent(series: SlotSeries): boolean {
-    return this.idleMinutesOf(series) <= 2;
+  /** Returns true if the series existed when the file last knew, and has had a value so recently that it may still exist. */
+  mayExist(series: SlotSeries): boolean {
+    return series.isOngoing && this.idleMinutesOf(series) <= 2;
+  }
+
+  #noteOngoing({ bytes, header, partial }: Row): void {
+    for (const series of this.slots) {
+      if (series === undefined) continue;
+      const isPresent = hasValue(bytes, header, series) || isUnknown(bytes, header, series);
+      series.isOngoing = isPresent && (partial.get(series.slot) ?? whole).at(-1)?.[1] === wholeSpan;
+    }
   }
 
   /** True until the first minute of the file is closed. */
@@ -95,7 +110,13 @@ export class SeriesFile {
 
   /** Gives a slot to a new series, whose definition must fit into an entry. The values of the slot's earlier series are gone. */
   assign(slot: number, definition: SeriesDefinition): SlotSeries {
-    const series = { ...definition, firstSequence: this.#sequence, lastSequence: this.#sequence, slot };
+    const series = {
+      ...definition,
+      firstSequence: this.#sequence,
+      lastSequence: this.#sequence,
+      slot,
+      isOngoing: true,
+    };
     this.slots[slot] = series;
     this.#unsavedEntries.set(slot, encodeEntry(series) ?? new Uint8Array(entryBytes));
     for (const { open } of this.#tiers) open.clearSlot(slot);
@@ -141,7 +162,7 @@ export class SeriesFile {
   /** @param window the Unix times that the row stands for */
   #rowOf(level: number, window: Window): Row {
     const { ring, open } = this.#tiers[level] as Tier;
-    const mayExist = (slot: number): boolean => this.slots[slot] !== undefined && this.isRecent(this.slots[slot]);
+    const mayExist = (slot: number): boolean => this.slots[slot] !== undefined && this.mayExist(this.slots[slot]);
     // The complete measurements of a minute stand for that whole minute.
     return level === 0
       ? open.toRow({ from: 0, to: open.partsEndMs }, false, mayExist)
@@ -153,6 +174,7 @@ export class SeriesFile {
     const row = this.#rowOf(level, windowOf(open.interval, ring));
     const { seconds, interval } = row.header;
     open.clear();
+    if (level === 0) this.#noteOngoing(row);
     // Each step of the clock ends an interval. If every short piece got a row, a clock that keeps jumping between two days
     // would replace the whole year within hours.
     const isSplinter = level > 0 && 1_000 * seconds < ring.stepMs / 4 && ring.has(interval);

@@ -3,7 +3,15 @@ import { groupBy } from '@starling/contract';
 import { metricId, type Now } from '@starling/gossip';
 import type { BlockStorage } from '../../feature/block-storage.js';
 import { type MeasurementGaps, noGaps, type RecordedValue } from '../series.js';
-import { encodeEntry, fileBytes, minuteMs, type SeriesDefinition, slotsPerFile, storedSourceOf } from './layout.js';
+import {
+  encodeEntry,
+  fileBytes,
+  minFirstRowMs,
+  minuteMs,
+  type SeriesDefinition,
+  slotsPerFile,
+  storedSourceOf,
+} from './layout.js';
 import { Losses } from './losses.js';
 import { chooseReplaced } from './room.js';
 import { SeriesFile, type SlotSeries, type Statistic, type StepRange } from './series-file.js';
@@ -22,8 +30,6 @@ const rareSeconds = { min: 45, max: 150 } as const;
 
 /** After the start of the node, the sources of the series need this long for their first values. */
 const startupMs = 60_000;
-/** A shorter first minute of a new store joins the second minute, because it would lack the series of the slower sources. */
-const minFirstRowMs = 45_000;
 
 export interface StoredSeries {
   readonly id: string;
@@ -60,6 +66,8 @@ export class SeriesStore {
   /** The series of the last complete measurement that wait for a new file. */
   #waiting: RecordedValue[] = [];
   #isAddingFile = true;
+  /** True from the creation of the first file until the first measurement. */
+  #isBeginning = false;
   #addFileAtMs = 0;
   #minute = 0;
   #recordedAtMs: number | null = null;
@@ -99,6 +107,8 @@ export class SeriesStore {
     const { wallMs, monotonicMs } = now;
     if (wallMs < earliestTimeMs) return;
     this.#wallMs = wallMs;
+    if (this.#isBeginning) this.losses.noteBeginning(wallMs);
+    this.#isBeginning = false;
     const elapsedMs = Math.min(Math.max(1, monotonicMs - (this.#recordedAtMs ?? monotonicMs - 1_000)), minuteMs);
     this.#recordedAtMs = monotonicMs;
     // A measurement describes the time since the previous measurement.
@@ -141,9 +151,9 @@ export class SeriesStore {
     const stored = unknown.flatMap(({ id, unit }) => this.#byKey.get(keyOf(id, unit)) ?? []);
     this.#startedAtMs ??= nowMs;
     const isStarting = nowMs - this.#startedAtMs < startupMs;
-    // The series that had values before a restart of the node have not ended, although their sources are not read yet.
+    // The series that existed until a restart of the node have not ended, although their sources are not read yet.
     const awaited = isStarting
-      ? [...this.#all].filter(({ latest, file, entry }) => latest === null && file.isRecent(entry))
+      ? [...this.#all].filter(({ latest, file, entry }) => latest === null && file.mayExist(entry))
       : [];
     for (const { file, entry } of new Set([...stored, ...awaited])) file.addPresence(entry, surveyedSeconds);
   }
@@ -168,6 +178,7 @@ export class SeriesStore {
         statistic,
         this.#wallMs,
       );
+      if (file === this.#files.get(0)) totals.beganAtMs = this.losses.beganAtMs ?? Number.POSITIVE_INFINITY;
       present.forEach((series, i) => visit(series, totals.valuesOf(i), totals.beginning));
       if (unmeasured !== undefined) totals.markUnmeasured(unmeasured, this.#wallMs, file === this.#files.get(0));
     }
@@ -191,6 +202,7 @@ export class SeriesStore {
       if (latest !== null && latest.heldUntilMs > nowMs && !file.hasValueInMinute(entry))
         file.add(entry, latest.value, 60);
     for (const file of this.#files.values()) file.closeMinute();
+    this.losses.saveInterruptions();
     if (this.#minute !== 0) void this.#save();
   }
 
@@ -335,6 +347,7 @@ export class SeriesStore {
     const usedBytes = this.#files.size * fileBytes;
     if (usedBytes + fileBytes > maxDiskShare * (usedBytes + (await this.#storage.freeBytes()))) return;
     this.#files.set(index, new SeriesFile(await this.#storage.create(`series-${index}`, fileBytes)));
+    if (index === 0) this.#isBeginning = true;
   }
 }
 

@@ -5,7 +5,7 @@
 import { type Coverage, isWhole, wholeSpan, joinCoverages, shareOf, whole, type Window } from '../coverage.js';
 import { decodeValue, missingCode } from '../value-code.js';
 import type { PartialSlots } from './coverage-block.js';
-import { type Entry, maximumCodeAt, meanCodeAt, minuteMs, slotsPerFile } from './layout.js';
+import { type Entry, maximumCodeAt, meanCodeAt, minFirstRowMs, minuteMs, slotsPerFile } from './layout.js';
 import { coveredSecondsOf, type Row } from './open-interval.js';
 
 export type Statistic = 'mean' | 'max';
@@ -44,6 +44,8 @@ type WantedSeries = Entry & { readonly slot: number };
 export class StepTotals {
   /** True if the file has rows from before the range. */
   hasEarlierRows = false;
+  /** The Unix time of the file's first measurement, if that time is known. A crash may have lost the first rows. */
+  beganAtMs = Number.POSITIVE_INFINITY;
   readonly #range: StepRange;
   readonly #isMaximum: boolean;
   /** The weighted sums or the maxima. The values of one step lie side by side, as they do in a row. */
@@ -80,7 +82,11 @@ export class StepTotals {
   get beginning(): Beginning {
     const { fromMs, stepMs } = this.#range;
     const rowStep = this.firstMeasuredStep;
-    return { rowStep, valueStep: Math.max(0, Math.min(rowStep, Math.floor((this.#firstMs - fromMs) / stepMs))) };
+    return { rowStep, valueStep: Math.max(0, Math.min(rowStep, Math.floor((this.#beginsAtMs - fromMs) / stepMs))) };
+  }
+
+  get #beginsAtMs(): number {
+    return Math.min(this.beganAtMs, this.#firstMs);
   }
 
   /** @param window the Unix times that the row stands for */
@@ -158,13 +164,16 @@ export class StepTotals {
     const { fromMs, stepMs, steps } = this.#range;
     const count = this.#slots.length;
     // The step in which a file begins has the mean of the time since that beginning.
-    const beginsAtMs = this.hasEarlierRows ? Number.NEGATIVE_INFINITY : this.#firstMs;
+    const beginsAtMs = this.hasEarlierRows ? Number.NEGATIVE_INFINITY : this.#beginsAtMs;
+    const firstStep = this.hasEarlierRows ? -1 : this.firstMeasuredStep;
     const limit = Math.max(negligible.seconds, (negligible.share * stepMs) / 1_000);
     for (let step = 0; step < steps; step++) {
       const startMs = fromMs + step * stepMs;
       const endMs = Math.min(startMs + stepMs, untilMs);
       const isBeforeNode = isFirstFile && startMs + stepMs <= beginsAtMs && startMs < untilMs;
-      const absentSeconds = (endMs - Math.max(startMs, beginsAtMs)) / 1_000 - (this.#measuredSeconds[step] as number);
+      // The first row may also have the seconds of a short minute before its step.
+      const sinceMs = Math.max(beginsAtMs, step === firstStep ? startMs - minFirstRowMs : startMs);
+      const absentSeconds = (endMs - sinceMs) / 1_000 - (this.#measuredSeconds[step] as number);
       const unknown = this.#unknownSeconds?.subarray(step * count, (step + 1) * count) ?? [];
       if (isBeforeNode || Math.max(0, absentSeconds) + Math.max(0, ...unknown) > limit) unmeasured[step] = 1;
     }
