@@ -1,5 +1,7 @@
 /** Judges the charts, their CSV files, the gossiped history and the links to a fixed period. */
 import { groupBy, type HistoryResponse, type SeriesLine, type SeriesResponse } from '@starling/contract';
+import { maxRoundingFactor } from '@starling/telemetry/history/format/packed-values';
+import { minSlowReadingInterval } from '@starling/telemetry/measuring/sampler';
 import type { Shown, Transcript } from './play.js';
 import { gossipIdOf } from './questions.js';
 import { type MetricName, metrics, type Outage, type Period, type Story, type TrueSeries } from './story.js';
@@ -21,21 +23,18 @@ type Chart = Transcript['charts'][number];
 /** A chart has four digits. A rate may be off by 5 %. */
 const tolerances = { gauge: 0.005, counter: 0.05 } as const;
 
-/** The totals of a story are whole events, so the true peak between two reads, about 2 s or more apart, may have one event more. */
-const eventRate = 1 / 2;
-
-/** The first row of a store ends with the first minute after 45 s. A row says for how long the node measured, but not when. */
-const firstRowSeconds = 45 + 60;
+/** The totals of a story are whole events, so the shortest time between two reads, in seconds, may have one event more. */
+const eventRate = 1 / minSlowReadingInterval;
 
 function describe({ machine, query }: Shown<unknown>): string {
   return `${machine} ${decodeURIComponent(new URLSearchParams(query).toString())}`;
 }
 
-/** Returns the steps that lie in the story or just before it, each cut off at the time of the question. */
+/** Returns the steps of an answer, each cut off at the time of the question. */
 function stepsOf({ second, answer }: Shown<SeriesResponse | HistoryResponse>, startMs: number): [number, Period][] {
   const start = (Date.parse(answer.from) - startMs) / 1_000;
   const steps: [number, Period][] = [];
-  for (let step = Math.max(0, Math.floor((-600 - start) / answer.stepSeconds)); ; step++) {
+  for (let step = 0; ; step++) {
     const from = start + step * answer.stepSeconds;
     if (from >= second) return steps;
     steps.push([step, { from, to: Math.min(second, from + answer.stepSeconds) }]);
@@ -115,28 +114,36 @@ function findWrongValue(context: StepContext, values: readonly number[]): string
 }
 
 function allowedValues(context: StepContext, truth: StepTruth, slack: Slack): Bounds {
-  const { story, chart, series, period, isSum, isMarked, isExact } = context;
+  const { chart, series, isSum, isMarked, isExact } = context;
   const { type } = metrics[chart.query['metric'] as MetricName];
   const isPeak = chart.query['statistic'] === 'max';
   const { low, high: highestMean } = isExact && !isMarked ? truth : truth.extremes;
   const highestPeak = isPeak ? truth.extremes.high : highestMean;
   const high = isSum && (isPeak || isMarked) ? sumOfPeaks(context, slack) : highestPeak;
-  // The gossiped history may stand in for values that a crash has lost.
-  const lost = series.flatMap(({ machine }) => blindPeriods(story, machine).slice(1));
-  const isGossiped = isNamedAsMissing(context) || lost.some((blind) => overlaps(blind, period));
   const rounding = isPeak && type === 'counter' ? series.length * eventRate : 0;
   const bounds = { low: isMarked && (isSum || type === 'counter') ? 0 : low, high: high + rounding };
-  return isGossiped ? withGossipResolution(bounds) : bounds;
+  return isNamedAsMissing(context) ? withGossipResolution(bounds) : bounds;
 }
 
 /**
- * A stored row has one maximum for each series, without its time. So the peak of a sum adds the peaks of its series, and the
- * peak of a replica may be stored under each number that the replica has had.
+ * A stored row has one maximum for each series, and an answer has one maximum for each machine, both without a time. So the
+ * peak of a sum adds the peaks of the series that existed together on a machine, and then the peaks of such machines.
  */
 function sumOfPeaks({ story, series, period }: StepContext, slack: Slack): number {
-  const highs = series.flatMap((one) => truthOfStep(story, [[one]], period, slack)?.extremes.high ?? []);
-  const areReplicas = series.some(({ metric }) => metrics[metric].source === 'replica');
-  return highs.reduce((sum, high) => sum + (areReplicas ? Math.max(...highs) : high), 0);
+  const peakOf = (group: readonly TrueSeries[]): number =>
+    truthOfStep(story, [group], period, slack)?.extremes.high ?? 0;
+  const withValue = (one: TrueSeries, value: number): TrueSeries => ({
+    ...one,
+    pieces: one.pieces.map((piece) => ({ ...piece, value })),
+  });
+  const machines = [...groupBy(series, ({ machine }) => machine).values()].map((own): TrueSeries => {
+    const peaks = own.map((one) => peakOf([one]));
+    // The peak of a replica may be stored under each number that the replica has had.
+    const isReplica = ({ metric }: TrueSeries): boolean => metrics[metric].source === 'replica';
+    const peak = peakOf(own.map((one, i) => withValue(one, isReplica(one) ? Math.max(...peaks) : (peaks[i] ?? 0))));
+    return withValue({ ...(own[0] as TrueSeries), pieces: own.flatMap(({ pieces }) => pieces) }, peak);
+  });
+  return peakOf(machines);
 }
 
 function isNamedAsMissing({ chart, series }: StepContext): boolean {
@@ -170,12 +177,10 @@ function findWrongMark(context: StepContext, values: number[]): string | null {
   return isLacking && values.length > 0 ? 'the step lacks the time of an outage, and has no mark' : null;
 }
 
-/** A chart marks the gaps in the life of a node, but no gap that begins in the node's first row, nor the time after its farewell. */
-function needsMark({ story, chart }: StepContext, outage: Outage): boolean {
-  const { machine, kind, from, to } = outage;
-  const joinedAt = story.outages.find((one) => one.machine === machine && one.kind === 'not-joined')?.to ?? 0;
+/** A chart marks the gaps in the life of a node, but not the time before its first start or after its farewell. */
+function needsMark({ chart }: StepContext, { machine, kind, to }: Outage): boolean {
   const isNamed = chart.answer.machines.unanswered.some(({ name }) => name === machine);
-  return from - joinedAt > firstRowSeconds && !(kind === 'stop' && to === Infinity && isNamed);
+  return kind !== 'not-joined' && !(kind === 'stop' && to === Infinity && isNamed);
 }
 
 function judgeCsv({ answer, csv }: Chart): string[] {
@@ -195,12 +200,9 @@ function judgeCsv({ answer, csv }: Chart): string[] {
   return listed === shown ? faults : [...faults, `the CSV has ${listed} of ${shown} values`];
 }
 
-/**
- * The signed history has one byte for a value. On its logarithmic scale, a step is at most a factor of 2^(1/8), and a
- * value is rounded by half a step. The linear scale serves only series that it rounds by less than 5 %.
- */
+/** The signed history has one byte for a value. */
 function withGossipResolution({ low, high }: Bounds): Bounds {
-  return { low: low / 1.045, high: high * 1.045 };
+  return { low: low / maxRoundingFactor, high: high * maxRoundingFactor };
 }
 
 /** The gossiped history has one value for 30 s or 5 minutes. */
@@ -244,11 +246,9 @@ export function judgeLink(story: Story, [first, again]: Transcript['links'][numb
   if (!('lines' in first.answer && 'lines' in again.answer)) return [];
   const end = (endOf(first) - startMs) / 1_000;
   if (blindPeriods(story, first.machine).some(({ from, to }) => from < end && to > end - 60)) return [];
-  const [before, after] = [first.answer, again.answer].map(({ lines }) =>
-    lines
-      .map(({ values }) => values)
-      .join()
-      .replace(/,+/g, ' '),
-  );
-  return before === after ? [] : [`link of ${describe(first)}: ${before} has become ${after}`];
+  const [before = [], after = []] = [first.answer, again.answer].map(({ lines }) => lines[0]?.values ?? []);
+  return stepsOf(first, startMs).flatMap(([step, period]) => {
+    const [was, is] = [before[step] ?? null, after[step] ?? null];
+    return was === is ? [] : `link of ${describe(first)}: ${was} from ${period.from} s has become ${is}`;
+  });
 }

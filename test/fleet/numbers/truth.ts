@@ -2,6 +2,9 @@
  * What a step of a chart may show, by plain arithmetic on the true values. A node learns of a change some seconds late, and
  * knows nothing of its own outages. So each moment has a lowest and a highest allowed value, and a step has their means.
  */
+import { limits } from '@starling/gossip';
+import { slowReadingLeadMs } from '@starling/telemetry/measuring/sampler';
+import { scrapeIntervalMs } from '../../../services/monitor/src/host/applications/rising-total.js';
 import { type Outage, type Period, type Story, type TrueSeries } from './story.js';
 
 export interface Bounds {
@@ -22,11 +25,13 @@ export interface Slack {
   readonly early: number;
 }
 
-/**
- * A scrape of a replica, the payout of its increase and a measurement take 15 s each in idle mode. An early sample postpones
- * the next read, so two reads can be two intervals of 16.5 s apart.
- */
-export const storeSlack: Slack = { late: 45, early: 33 };
+/** The longest time between two reads of an idle node: an interval that is a tenth late, and the lead of the read. */
+const readGapSeconds = (1.1 * limits.idleIntervalMs + slowReadingLeadMs) / 1_000;
+/** A change in a replica waits for a scrape, for the payout of its increase, and for a measurement. */
+export const storeSlack: Slack = {
+  late: (2 * scrapeIntervalMs + limits.idleIntervalMs) / 1_000,
+  early: readGapSeconds,
+};
 /** A crash loses what the node has not saved. */
 const unsavedSeconds = 75;
 const tickSeconds = 5;

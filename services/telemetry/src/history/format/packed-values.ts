@@ -20,6 +20,8 @@ const missingByte = 255;
  * rounding error of at most 4.5 %. The smallest step keeps a Unix time exact to the second.
  */
 const logExponents = { min: -32, max: -3 } as const;
+/** The largest factor by which the logarithmic scale rounds a value: half of its largest step. */
+export const maxRoundingFactor = 2 ** (2 ** logExponents.max / 2);
 /** Maximum size in bytes of the header that precedes a series' encoded values. */
 export const packedOverheadBytes = 14;
 
