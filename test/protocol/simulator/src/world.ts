@@ -35,6 +35,8 @@ export class World {
   readonly trace = new Trace();
   /** The addresses that discovery returns to a node. */
   discovery: (node: SimulatedNode) => readonly Address[] = () => [];
+  /** A message of this size is reported as sent without waiting for a batch, as a sender of low priority needs it. */
+  promptCreditBytes = Number.POSITIVE_INFINITY;
   nowMs = 0;
   steps = 0;
   readonly #shared = new InterningMemory();
@@ -318,6 +320,7 @@ export class World {
         this.emit(node, link, message.channel, message.bytes);
     else this.emit(node, link, channel, bytes);
     this.#credit(node, link, connection);
+    if (bytes.length >= this.promptCreditBytes) this.#returnCredit(node, link, connection);
   }
 
   /** Sends a message, whether the engine made it or an attack. */

@@ -8,6 +8,7 @@ import { collector, collectorInZones, collectorWithRouters } from './collector.j
 import { cost } from './cost.js';
 import { detection } from './detection.js';
 import { eclipse, eclipseWithRouters } from './eclipse.js';
+import { events } from './events.js';
 import { halfCrashes } from './half-crashes.js';
 import { joining, joiningInZones } from './joining.js';
 import { lateJoiner } from './late-joiner.js';
@@ -17,6 +18,7 @@ import { malicious } from './malicious.js';
 import { newcomer } from './newcomer.js';
 import { partitionHeals } from './partition-heals.js';
 import { pauses } from './pauses.js';
+import { programBudget, programFlood } from './program-budget.js';
 import { questions } from './questions.js';
 import { slow } from './slow.js';
 import { longStalls, shortStalls } from './stalled-death.js';
@@ -41,6 +43,9 @@ export const plans: readonly Plan[] = [
   partitionHeals,
   watchedNodes,
   questions,
+  events,
+  programBudget,
+  programFlood,
   zones,
   branches,
   branchesOfThree,
