@@ -5,17 +5,20 @@
 import { limits } from '../limits.js';
 import type { PeerConnection } from '../state/peers.js';
 
-export function isBusy(peer: PeerConnection): boolean {
-  if (peer.queuedMessages.length > 0 || peer.outstanding >= limits.maxBackgroundOutstanding) return true;
-  return sizesOfUnsent(peer).reduce((sum, bytes) => sum + bytes, 0) >= limits.backgroundBurstBytes;
+/** Returns the bytes of low priority that the transport may not have sent yet. Infinity means that the peer is busy. */
+export function unsentBackgroundBytes(peer: PeerConnection): number {
+  if (peer.queuedMessages.length > 0 || peer.outstanding >= limits.maxBackgroundOutstanding)
+    return Number.POSITIVE_INFINITY;
+  return peer.backgroundSizes.reduce((sum, bytes) => sum + bytes, 0);
 }
 
 /** Call this function before a message of low priority is sent. */
 export function noteBackgroundMessage(peer: PeerConnection, bytes: number): void {
-  peer.backgroundSizes = [bytes, ...sizesOfUnsent(peer)];
+  peer.backgroundSizes = [bytes, ...peer.backgroundSizes];
 }
 
 /** The transport reports only how many messages it has sent, so every unsent message may be of low priority. */
-function sizesOfUnsent(peer: PeerConnection): readonly number[] {
-  return peer.backgroundSizes.slice(0, peer.outstanding);
+export function forgetSentBackground(peer: PeerConnection): void {
+  if (peer.backgroundSizes.length > peer.outstanding)
+    peer.backgroundSizes = peer.backgroundSizes.slice(0, peer.outstanding);
 }

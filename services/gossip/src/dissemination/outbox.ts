@@ -13,6 +13,7 @@ import type { Context } from '../state/context.js';
 import type { Origin } from '../state/origin.js';
 import { type StoredBundle, totalBytes } from '../state/stored-bundle.js';
 import type { PeerConnection } from '../state/peers.js';
+import { forgetSentBackground } from './background-window.js';
 
 export class Outbox {
   readonly #context: Context;
@@ -77,6 +78,7 @@ export class Outbox {
   /** The transport has sent `count` messages. */
   onSent(peer: PeerConnection, count: number): void {
     peer.outstanding = Math.max(0, peer.outstanding - count);
+    forgetSentBackground(peer);
     if (peer.queuedMessages.length > 0) this.#drain(peer);
     if (peer.queuedBundles.size > 0 && !this.#dirty.has(peer)) this.#markDirty(peer, limits.batchMs);
   }

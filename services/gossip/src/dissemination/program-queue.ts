@@ -7,11 +7,16 @@ import { eventsKind } from '../format/events.js';
 import { limits } from '../limits.js';
 import type { Context } from '../state/context.js';
 import type { PeerConnection } from '../state/peers.js';
-import type { StoredBundle } from '../state/stored-bundle.js';
-import { isBusy, noteBackgroundMessage } from './background-window.js';
+import { type StoredBundle, totalBytes } from '../state/stored-bundle.js';
+import { noteBackgroundMessage, unsentBackgroundBytes } from './background-window.js';
 import type { Outbox } from './outbox.js';
 
 type Path = 'eager' | 'graft';
+
+/** So many bytes of small bundles in one message may overtake a large bundle that has to wait. */
+const overtakingBytes = 1_024;
+/** The limit of unsent bytes. A largest bundle fits even if all other unsent messages have overtaken it. */
+const windowBytes = limits.maxBundleBytes + (limits.maxBackgroundOutstanding - 1) * overtakingBytes;
 
 interface OriginQueue {
   readonly waiting: { readonly stored: StoredBundle; readonly path: Path }[];
@@ -54,7 +59,8 @@ export class ProgramQueue {
   /** Call this method at the end of each step, after all other queues. */
   flush(): void {
     for (const [peer, queue] of this.#peers) {
-      while (peer.phase === 'connected' && queue.origins.size > 0 && !isBusy(peer)) this.#sendMessage(peer, queue);
+      let hasRoom = peer.phase === 'connected';
+      while (hasRoom && queue.origins.size > 0) hasRoom = this.#sendMessage(peer, queue);
       if (peer.phase !== 'connected' || queue.origins.size === 0) this.#peers.delete(peer);
     }
   }
@@ -68,25 +74,31 @@ export class ProgramQueue {
     this.#context.reportLimitReached('maxProgramQueueBytes');
   }
 
-  #sendMessage(peer: PeerConnection, queue: PeerQueue): void {
+  /** Returns false if nothing fits beside the unsent messages. */
+  #sendMessage(peer: PeerConnection, queue: PeerQueue): boolean {
     const bundles: StoredBundle[] = [];
+    let roomBytes = windowBytes - unsentBackgroundBytes(peer);
     let path: Path | null = null;
-    let bytes = 0;
     // An origin that still has bundles moves to the end of the map, where this loop meets it again.
     for (const [origin, own] of queue.origins) {
+      if (roomBytes <= 0) break;
       const next = own.waiting[0] as OriginQueue['waiting'][number];
       const { bundle, currentKinds } = next.stored;
-      if (path !== null && (next.path !== path || bytes + bundle.bytes.length > limits.backgroundBurstBytes)) break;
+      if (bundle.bytes.length > roomBytes || next.path !== (path ?? next.path)) {
+        roomBytes = Math.min(roomBytes, overtakingBytes);
+        continue;
+      }
       takeFirst(queue, origin, own);
       // A newer value replaces an older value, but every event counts.
       if (currentKinds.length === 0 && !bundle.has(eventsKind)) continue;
       bundles.push(next.stored);
       path = next.path;
-      bytes += bundle.bytes.length;
+      roomBytes -= bundle.bytes.length;
     }
-    if (path === null) return;
-    noteBackgroundMessage(peer, bytes);
+    if (path === null) return false;
+    noteBackgroundMessage(peer, totalBytes(bundles));
     this.#outbox.sendBundles(peer, path, bundles);
+    return true;
   }
 }
 

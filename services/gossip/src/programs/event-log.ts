@@ -95,9 +95,9 @@ export class EventLog {
       const origin = origins.findByPrefix(prefix);
       const run = origin?.isTrusted === true ? this.#runs.get(origin.id) : undefined;
       let leftBytes: number = limits.maxEventRepairBytes;
-      for (const { stored } of run?.incarnation === incarnation ? run.batches : []) {
+      for (const stored of run?.incarnation === incarnation ? run.following(sequence) : []) {
         // Anti-entropy answers with the current batch.
-        if (stored.bundle.sequence <= sequence || stored.currentKinds.length > 0) continue;
+        if (stored.currentKinds.length > 0) continue;
         leftBytes -= stored.bundle.bytes.length;
         if (leftBytes < 0 || !peer.quota.eventRepairBytes.tryTake(stored.bundle.bytes.length, nowMs)) break;
         this.#queue.add(peer, stored, 'graft');
@@ -136,7 +136,13 @@ export class EventLog {
     const isUnderWay = stored.createdAtMs - sinceFirstMs < this.#startedAtMs;
     if (!run.isAnchored && !hasJoined && isUnderWay) run.skip(number - 1, 0);
     if (!run.lacks(number)) return;
-    const batch = { number, stored, run, untilMs: nowMs + limits.eventLogMs };
+    const batch = {
+      number,
+      stored,
+      previousSequence: Number.POSITIVE_INFINITY,
+      run,
+      untilMs: nowMs + limits.eventLogMs,
+    };
     run.add(batch);
     this.#log.push(batch);
     this.#logBytes += stored.bundle.bytes.length;
@@ -167,7 +173,7 @@ export class EventLog {
     const { origins, slowdown, nowMs } = this.#context;
     const origin = origins.get(run.origin);
     if (origin === undefined || run.requests >= limits.maxEventRequests) return run.giveUp();
-    this.#requestAtMs.set(run, nowMs + slowdown.factor * limits.graftDelayMs);
+    this.#requestAtMs.set(run, nowMs + slowdown.factor * limits.graftDelayMs * (1 + run.requests / 2));
     if (isTooBusyForRepair(origin, this.#context)) return;
     const peer = this.#peerToAsk(origin, run.requests++);
     // Sequence 0 would also bring the credential and the descriptor.

@@ -7,6 +7,8 @@ import type { StoredBundle } from '../state/stored-bundle.js';
 export interface Batch {
   readonly number: number;
   readonly stored: StoredBundle;
+  /** The sequence of the bundle with the previous batch; infinite while this batch waits, and after a gap. */
+  previousSequence: number;
 }
 
 export class EventRun {
@@ -71,7 +73,18 @@ export class EventRun {
     while (this.hasHole) {
       this.reportGap();
       this.#next = this.batches[this.#indexOf(this.#next)]?.number ?? this.#highest + 1;
-      this.#passOn();
+      this.#passOn(this.#next);
+    }
+  }
+
+  /** Returns the batches that follow a bundle without a gap. A peer may well have the batches behind a gap. */
+  *following(sequence: number): Generator<StoredBundle> {
+    let last = sequence;
+    for (const { stored, previousSequence } of this.batches) {
+      if (stored.bundle.sequence <= sequence) continue;
+      if (previousSequence > last) return;
+      last = stored.bundle.sequence;
+      yield stored;
     }
   }
 
@@ -79,9 +92,12 @@ export class EventRun {
     this.#emit({ type: 'events-missed', origin: this.origin });
   }
 
-  #passOn(): void {
+  /** @param afterGap the number of the batch that follows a gap */
+  #passOn(afterGap = 0): void {
     for (let index = this.#indexOf(this.#next); this.batches[index]?.number === this.#next; index++) {
-      const { bundle } = (this.batches[index] as Batch).stored;
+      const batch = this.batches[index] as Batch;
+      const { bundle } = batch.stored;
+      if (batch.number !== afterGap) batch.previousSequence = this.passedSequence;
       this.#next += 1;
       this.passedSequence = bundle.sequence;
       this.requests = 0;

@@ -3,7 +3,7 @@
  * question or an answer leaves only while the transport has little for the peer, and at a limited rate. A heartbeat or an
  * urgent record then waits for at most one burst and one answer.
  */
-import { isBusy, noteBackgroundMessage } from '../dissemination/background-window.js';
+import { noteBackgroundMessage, unsentBackgroundBytes } from '../dissemination/background-window.js';
 import type { Outbox } from '../dissemination/outbox.js';
 import { toHex } from '../format/bytes.js';
 import type { Answer, Question } from '../format/message.js';
@@ -68,7 +68,7 @@ export class BackgroundQueue {
     for (let next = waiting[0]; next !== undefined; next = waiting[0]) {
       const bytes = approximateBytes(next.message);
       if (peer.phase === 'connected' && next.untilMs > nowMs) {
-        if (isBusy(peer) || this.#rate.available(nowMs) <= 0) return;
+        if (unsentBackgroundBytes(peer) >= limits.backgroundBurstBytes || this.#rate.available(nowMs) <= 0) return;
         this.#rate.spend(bytes, nowMs);
         noteBackgroundMessage(peer, bytes);
         this.#outbox.send(peer, next.message);

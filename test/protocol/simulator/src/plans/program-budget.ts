@@ -72,7 +72,8 @@ function begin(run: Run): { programs: Programs; costs: Costs; nodes: SimulatedNo
   const programs = new Programs(run);
   const costs = new Costs(run);
   const nodes = run.populate(run.options.nodes, 2);
-  programs.advance(15);
+  // The connections of a new network change for about a minute, and with them the broadcast trees.
+  run.advance(run.world.options.isIdleEnabled === true ? 90 : 15);
   run.waitForAgreement(60);
   programs.advance(1);
   run.measure();
@@ -143,17 +144,23 @@ export const programFlood: Plan = {
         programs.advance(1);
       }
       const longestMs = Math.round(programs.longestDelayMs);
-      return { '99 % of samples': costs.delayMs('sample'), '99 % of alerts': costs.delayMs('alert'), 'all honest events': longestMs };
+      return {
+        '99 % of samples': costs.delayMs('sample'),
+        '99 % of alerts': costs.delayMs('alert'),
+        'all honest events': longestMs,
+      };
     };
     const usualMs = measureDelaysMs(5);
     flood(run, flooder);
     for (const [what, delayMs] of Object.entries(measureDelaysMs(options.seconds))) {
       figures[`milliseconds for ${what}`] = usualMs[what] ?? null;
       figures[`milliseconds for ${what}, beside the flooder`] = delayMs;
-      if (delayMs > (usualMs[what] ?? 0) + toleranceMs) invariants.fail(`the flooder has delayed ${what}: ${delayMs} ms`);
+      if (delayMs > (usualMs[what] ?? 0) + toleranceMs)
+        invariants.fail(`the flooder has delayed ${what}: ${delayMs} ms`);
     }
     // Nothing can keep a program from sending to its own peers, which drop the excess unverified.
-    const isShielded = (node: SimulatedNode): boolean => ![...node.links.values()].some(({ ends }) => ends.includes(flooder));
+    const isShielded = (node: SimulatedNode): boolean =>
+      ![...node.links.values()].some(({ ends }) => ends.includes(flooder));
     costs.check('beside the flooder', nodes.filter(isShielded));
     const namers = programs.namedBy.get(flooder.key.id)?.size ?? 0;
     figures['members that have named the flooder'] = namers;
