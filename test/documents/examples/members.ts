@@ -26,6 +26,7 @@ import { overloadFindings } from '../../../services/monitor/src/members/presence
 import { stallsKind } from '../../../services/monitor/src/records/stalls.js';
 import { withFailedRenewals } from '../../../services/monitor/src/members/presence/failed-renewals.js';
 import { ownExpiryFindings } from '../../../services/monitor/src/members/presence/own-expiry.js';
+import { overBudgetFinding } from '../../../services/monitor/src/members/presence/over-budget.js';
 import { rejectionFindings } from '../../../services/monitor/src/members/presence/rejections.js';
 import { crashLoopFindings } from '../../../services/monitor/src/members/restarts/findings.js';
 import { revokedFinding } from '../../../services/monitor/src/members/revocations/node.js';
@@ -104,6 +105,7 @@ export async function findingsOfMembers(names: Names): Promise<Finding[]> {
     }),
     ...find(crashLoopFindings, { records: [published(restartsKind, crashes)] }),
     ...find(() => rejectionFindings(machineId, [{ reason: 'signature-invalid', count: 3, sinceMs }], names.machine)),
+    ...find(() => [overBudgetFinding(machineId, names.machine, sinceMs)]),
     ...find(() => [revokedFinding(machineId, names.machine)]),
     ...find((view) => meshFindings(verdictsOfLinks(names), view)),
     ...find(senderFindings, { machine: lost, records: [published(notificationsKind, [])] }),

@@ -31,6 +31,7 @@ const routineRejections: ReadonlySet<RejectionReason> = new Set<RejectionReason>
   'revoked',
   'credential-missing',
   'overloaded',
+  'over-budget',
   'too-old',
   'own-identity',
   'equivocation',
@@ -94,6 +95,10 @@ export class ViewUpdater {
         const text = `${second} presents the certificate of ${first} and is rejected`;
         return timeline.addRejection('certificate', event.second, text, now);
       }
+      case 'budget-exceeded': {
+        const text = `${timeline.displayName(event.origin)} sends more than its share of the network`;
+        return timeline.addRejection('over-budget', event.origin, text, now);
+      }
       case 'own-identity-conflict':
         return this.anomalies.onKeyConflict(this.#table.options.self, now);
       case 'peer-up':
@@ -128,7 +133,6 @@ export class ViewUpdater {
       case 'turn-granted':
       case 'events-received':
       case 'events-missed':
-      case 'budget-exceeded':
         return;
     }
   }

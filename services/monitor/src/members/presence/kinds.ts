@@ -170,6 +170,13 @@ export const membershipKinds: FindingKinds = {
     advice: 'Wait, or ask another node.',
     isTransient: true,
   },
+  'over-budget': {
+    class: 'monitoring',
+    phrases: ['sends too much', 'send too much'],
+    meaning:
+      'A program has sent more than its share of the budget of all programs for ten seconds. The other members drop the excess, so the program delays only itself. This finding sends no notification.',
+    advice: 'The library never exceeds its share, so the program was changed. Stop it, or run `starling revoke`.',
+  },
   'records-rejected': {
     class: 'monitoring',
     phrases: ['rejects records', 'reject records'],

@@ -31,6 +31,7 @@ import { leftBehindFindings, leftBehindOf } from './left-behind.js';
 import { watchLostPeers } from './listening-peers.js';
 import { lostPlaceFindings, nodesOf, ReturningPlaces, withLargestPlaces } from './lost-places.js';
 import { OutageCounter } from './outage-counter.js';
+import { OverBudgetPrograms } from './over-budget.js';
 import { ownExpiryFindings, reconnectMs, withoutOutdatedWarning } from './own-expiry.js';
 import { isExplainedByOverload, overloadFindings, overloadGraph, withOverloadSymptoms } from './overload.js';
 import { describeRefusal } from '@starling/telemetry/members/refusals';
@@ -89,6 +90,7 @@ export const membershipFeature: Feature<
       });
       return new Map(steady.map(({ id, incarnation }) => [id, incarnation]));
     }, delayMs);
+    const overBudget = new OverBudgetPrograms();
     let isSlowed = false;
     const lostPeers = watchLostPeers({ clock, links, network, publish, scheduler }, () => isSlowed);
     await watchStalls(
@@ -139,6 +141,7 @@ export const membershipFeature: Feature<
           ...overloads,
           ...catchingUpFindings(view),
           ...joiningFindings(view),
+          ...overBudget.findings(nowMs, view.nameOf),
           ...rejectionFindings(self.id, [...rejections.values()].filter(isRecent), self.name),
         ];
       },
@@ -169,6 +172,7 @@ export const membershipFeature: Feature<
       onEvent: (event, now) => {
         if (event.type === 'slowdown-changed') isSlowed = event.factor > 1;
         lostPeers.onEvent(event);
+        overBudget.onEvent(event, now);
         relays.onEvent(event, now.monotonicMs);
         const counted = outageCounter.onEvent(event, now);
         outages = counted ?? outages;

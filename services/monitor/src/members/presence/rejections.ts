@@ -68,7 +68,6 @@ const adviceByReason: Readonly<Record<RejectionReason, RejectionAdvice | null>> 
   'too-many-kinds': transient(`their node publishes more kinds of records than allowed. ${seeEvents}`),
   'too-many-bytes': transient(`their node publishes more data than allowed. ${seeEvents}`),
   'too-frequent': transient(`their node exceeds its rate limit. ${seeEvents}`),
-  'over-budget': transient(`their program sends more than its share of the budget of all programs. ${seeEvents}`),
   'too-many-rejected': transient('the peer that sent them had too many records rejected before'),
   overloaded: transient(
     'more arrived than could be verified. If this continues, this node needs more CPU, or a peer sends too much',
@@ -76,6 +75,8 @@ const adviceByReason: Readonly<Record<RejectionReason, RejectionAdvice | null>> 
   superseded: null,
   departed: null,
   revoked: null,
+  // The repair of an honest program may exceed its share too. The finding of this name reports a program that keeps doing so.
+  'over-budget': null,
 };
 
 const byReason: ReadonlyMap<string, RejectionAdvice | null> = new Map(Object.entries(adviceByReason));
