@@ -14,6 +14,17 @@ export const payloadCodecs: readonly Pick<RecordKind, 'number' | 'encode' | 'dec
   { number: kinds.dismissals, encode: format.encodeBundleReferences, decode: format.decodeBundleReferences },
   { number: kinds.watched, encode: format.encodeNodeIds, decode: format.decodeNodeIds },
   { number: kinds.capabilities, encode: format.encodeCapabilities, decode: format.decodeCapabilities },
+  { number: format.topicsKind, encode: format.encodeTopics, decode: format.decodeTopics },
+  { number: format.topicChangesKind, encode: format.encodeTopicChanges, decode: format.decodeTopicChanges },
+  {
+    number: format.eventsKind,
+    encode: (batch: format.BatchHeader & { events: format.ProgramEvent[] }) => format.encodeBatch(batch, batch.events),
+    decode: (payload) => {
+      const header = format.decodeBatchHeader(payload);
+      const events = format.decodeEvents(payload);
+      return header && events && { ...header, events };
+    },
+  },
   ...recordKinds,
 ];
 

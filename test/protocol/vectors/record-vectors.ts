@@ -3,14 +3,19 @@ import {
   type BundleRecord,
   decodeBundle,
   type Descriptor,
+  encodeBatch,
   encodeBundle,
   encodeCapabilities,
   encodeDescriptor,
   encodeBundleReferences,
+  encodeFarewell,
   encodeNodeIds,
   encodeSample,
   encodeSlowSample,
+  encodeTopicChanges,
+  encodeTopics,
   encodeTrust,
+  eventsKind,
   fromHex,
   kinds,
   signingInputOfBundle,
@@ -18,6 +23,8 @@ import {
   appendSignature,
   signingInput,
   toHex,
+  topicChangesKind,
+  topicsKind,
 } from '@starling/gossip';
 import { conditionsKind, encodeConditions } from '@starling/telemetry/records/conditions';
 import { encodeRecap, recapKind } from '@starling/telemetry/history/format/recap';
@@ -146,6 +153,22 @@ function recordsOf(
   };
 }
 
+function programRecords(): Record<string, readonly BundleRecord[]> {
+  const heat = { topic: 'wärme', version: 300, value: Uint8Array.of(21) };
+  const events = ['keys', 'keys', 'wärme'].map((topic, length) => ({ topic, value: new Uint8Array(length).fill(7) }));
+  return {
+    'all topics': [
+      { kind: topicsKind, payload: encodeTopics([{ topic: 'ended', version: 2, value: new Uint8Array(0) }, heat]) },
+      { kind: topicChangesKind, payload: encodeTopicChanges({ base: 300, changes: [] }) },
+    ],
+    'a changed topic': [
+      { kind: topicChangesKind, payload: encodeTopicChanges({ base: 300, changes: [{ ...heat, version: 301 }] }) },
+    ],
+    'a batch of events': [{ kind: eventsKind, payload: encodeBatch({ number: 130, sinceFirstMs: 60_000 }, events) }],
+    'a farewell after events': [{ kind: kinds.farewell, payload: encodeFarewell(false, 130) }],
+  };
+}
+
 function bundle(key: SigningKey, incarnation: number, sequence: number, records: readonly BundleRecord[]): Uint8Array {
   const unsigned = encodeBundle({
     clusterTag,
@@ -264,6 +287,9 @@ export async function recordVectors(): Promise<Plain> {
             payload: encodeCapabilities({ kinds: [0, 12, 1_024], names: ['skips-unknown'] }),
           },
         ]),
+      ),
+      ...Object.entries(programRecords()).map(([name, published], i) =>
+        described(name, bundle(first, 3, 2 + i, published)),
       ),
       described(
         'reports, with the largest numbers',

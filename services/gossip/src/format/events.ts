@@ -44,7 +44,10 @@ export function encodeBatch({ number, sinceFirstMs }: BatchHeader, events: reado
 /** Returns null if the bundle has no batch, or if the header of the batch is invalid. */
 export function batchHeaderOf(bundle: Pick<DecodedBundle, 'payload'>): BatchHeader | null {
   const payload = bundle.payload(eventsKind);
-  if (payload === null) return null;
+  return payload === null ? null : decodeBatchHeader(payload);
+}
+
+export function decodeBatchHeader(payload: Uint8Array): BatchHeader | null {
   const reader = new Reader(payload);
   const header = { number: reader.varint(), sinceFirstMs: reader.varint() };
   return reader.failed || header.number === 0 ? null : header;

@@ -9,6 +9,12 @@ export interface TopicValue {
   readonly value: Uint8Array;
 }
 
+export interface TopicChanges {
+  /** The highest version in the whole record that the changes follow. */
+  readonly base: number;
+  readonly changes: readonly TopicValue[];
+}
+
 export const topicsKind = 200;
 export const topicChangesKind = 201;
 
@@ -19,14 +25,21 @@ export function encodeTopics(topics: readonly TopicValue[]): Uint8Array {
   return writeTopics(new Writer(), topics);
 }
 
-/** @param base the highest version in the whole record that the changes follow */
-export function encodeTopicChanges(base: number, changes: readonly TopicValue[]): Uint8Array {
+export function encodeTopicChanges({ base, changes }: TopicChanges): Uint8Array {
   return writeTopics(new Writer().varint(base), changes);
 }
 
 /** Returns null for invalid bytes. The values are views of the payload. */
 export function decodeTopics(payload: Uint8Array): TopicValue[] | null {
   return readTopics(new Reader(payload));
+}
+
+/** Returns null for invalid bytes. The values are views of the payload. */
+export function decodeTopicChanges(payload: Uint8Array): TopicChanges | null {
+  const reader = new Reader(payload);
+  const base = reader.varint();
+  const changes = readTopics(reader);
+  return changes && { base, changes };
 }
 
 /**
@@ -36,10 +49,9 @@ export function decodeTopics(payload: Uint8Array): TopicValue[] | null {
 export function currentTopics(whole: Uint8Array | undefined, changes: Uint8Array | undefined): TopicValue[] | null {
   const values = (whole && decodeTopics(whole)) ?? [];
   if (changes === undefined) return values;
-  const reader = new Reader(changes);
-  const base = reader.varint();
-  const changed = readTopics(reader);
-  if (changed === null) return [];
+  const decoded = decodeTopicChanges(changes);
+  if (decoded === null) return [];
+  const { base, changes: changed } = decoded;
   if (base !== Math.max(0, ...values.map(({ version }) => version))) return null;
   return [...changed, ...values.filter(({ topic }) => !changed.some((other) => other.topic === topic))];
 }

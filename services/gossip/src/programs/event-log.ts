@@ -69,7 +69,7 @@ export class EventLog {
     if (known === undefined && header === null && finalCount === 0) return;
     const run = known !== undefined && known.incarnation >= bundle.incarnation ? known : this.#beginRun(bundle, known);
     if (run.incarnation !== bundle.incarnation) return;
-    const isOld = isRestored || stored.createdAtMs < this.#startedAtMs;
+    const isOld = isRestored || (!run.hasPassedAny && stored.createdAtMs < this.#startedAtMs);
     if (header !== null && isOld) run.skip(header.number, bundle.sequence);
     else if (header !== null) this.#add(run, header, stored);
     if (header !== null && !isRestored) run.isAnchored = true;

@@ -19,6 +19,8 @@ export class EventRun {
   /** Whether this member knows from the network where its part of the run begins. */
   isAnchored: boolean;
   hasFarewell = false;
+  /** Whether this member has passed on any batch. No later batch can then precede its start, whatever age a relay states. */
+  hasPassedAny = false;
   /** The sequence of the last bundle with a batch that this member has passed on or skipped. */
   passedSequence = 0;
   /** The requests for a missing batch since the last progress. */
@@ -101,6 +103,7 @@ export class EventRun {
       this.#next += 1;
       this.passedSequence = bundle.sequence;
       this.requests = 0;
+      this.hasPassedAny = true;
       this.#emit({ type: 'events-received', origin: this.origin, batch: bundle.payload(eventsKind) as Uint8Array });
     }
   }

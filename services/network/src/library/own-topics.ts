@@ -73,7 +73,7 @@ export class OwnTopics implements Source {
     this.#repeatedBytes += bytesOf(changes.filter(({ version }) => version <= this.#sentVersion));
     if (this.#needsWhole || unchangedBytes <= Math.max(this.#repeatedBytes, changedBytes / 4)) return this.#takeWhole();
     this.#sentVersion = this.#version;
-    const payload = encodeTopicChanges(this.#baseVersion, changes);
+    const payload = encodeTopicChanges({ base: this.#baseVersion, changes });
     return { type: 'values-submitted', records: [{ kind: topicChangesKind, payload }] };
   }
 
@@ -87,7 +87,7 @@ export class OwnTopics implements Source {
     this.#sentVersion = this.#baseVersion = this.#version;
     const records = [
       { kind: topicsKind, payload: encodeTopics([...this.#values.values()]) },
-      { kind: topicChangesKind, payload: encodeTopicChanges(this.#baseVersion, []) },
+      { kind: topicChangesKind, payload: encodeTopicChanges({ base: this.#baseVersion, changes: [] }) },
     ];
     return { type: 'values-submitted', records };
   }
