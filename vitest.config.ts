@@ -63,7 +63,7 @@ const compatibility: ProjectOptions = { timeoutMs: 240_000, nodes: true };
 const mockingTest = 'services/node/src/compose.test.ts';
 /** These files run the code of the last release, which must first be installed and bundled. */
 const releasedPrograms =
-  'test/processes/compatibility/@(events|library|mixed-network|policy|records|senders|stored-data).test.ts';
+  'test/processes/compatibility/@(channels.long|events|library|mixed-network|policy|records|senders|stored-data).test.ts';
 
 export default defineConfig({
   test: {
