@@ -239,6 +239,9 @@ unreadable:
 catching-up:
   alert: StarlingCatchingUp
   advice: Wait, or ask another node.
+over-budget:
+  alert: StarlingOverBudget
+  advice: The library never exceeds its share, so the program was changed. Stop it, or run `starling revoke`.
 records-rejected:
   alert: StarlingRecordsRejected
   advice: The finding gives the reason and the next step. The log of the node names the sender.
