@@ -26,6 +26,9 @@ const tolerances = { gauge: 0.005, counter: 0.05 } as const;
 /** The totals of a story are whole events, so the shortest time between two reads, in seconds, may have one event more. */
 const eventRate = 1 / minSlowReadingInterval;
 
+/** A step may lack 45 s without a mark, and a row may have the seconds of one read more than its minute. */
+const negligibleOutageSeconds = 65;
+
 function describe({ machine, query }: Shown<unknown>): string {
   return `${machine} ${decodeURIComponent(new URLSearchParams(query).toString())}`;
 }
@@ -171,7 +174,7 @@ function findWrongMark(context: StepContext, values: number[]): string | null {
       series.some(
         ({ machine, pieces }) =>
           machine === outage.machine &&
-          pieces.some((piece) => lengthOf(piece, outage, period) > Math.max(65, 0.05 * chart.answer.stepSeconds)),
+          pieces.some((piece) => lengthOf(piece, outage, period) > negligibleOutageSeconds),
       ),
     );
   return isLacking && values.length > 0 ? 'the step lacks the time of an outage, and has no mark' : null;

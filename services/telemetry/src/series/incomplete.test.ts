@@ -12,9 +12,9 @@ it('two minutes of a limit do not mark the time before them', async () => {
   ]);
 });
 
-async function unmeasuredSteps({ store }: VirtualStore, fromMinute: number): Promise<number[]> {
+async function unmeasuredSteps({ store }: VirtualStore, fromMinute: number, stepMinutes = 5): Promise<number[]> {
   const unmeasured = new Uint8Array(1);
-  const range = { fromMs: startMs + fromMinute * minuteMs, stepMs: 5 * minuteMs, steps: 1 };
+  const range = { fromMs: startMs + fromMinute * minuteMs, stepMs: stepMinutes * minuteMs, steps: 1 };
   await store.read([...store.series], range, 'mean', () => undefined, unmeasured);
   return [...unmeasured];
 }
@@ -24,7 +24,7 @@ it('an outage is marked in the step that also has the short first minute of a st
   machine.wait(20);
   await machine.run(3, () => [usage('db', 1)], 10_000);
   await machine.store.close();
-  machine.wait(70);
+  machine.wait(60);
   await (await machine.start()).run(3, () => [usage('db', 1)], 10_000);
   expect(await unmeasuredSteps(machine, 1)).toEqual([1]);
 });
@@ -35,6 +35,17 @@ it('an outage is marked although its crash has lost the first minute of a store'
   machine.wait(150);
   await (await machine.start()).run(3, () => [usage('db', 1)], 10_000);
   expect(await unmeasuredSteps(machine, 0)).toEqual([1]);
+});
+
+it('an outage is marked if it takes much of a long step that has just begun', async () => {
+  const machine = await new VirtualStore().start();
+  await machine.run(3, () => [usage('db', 1)]);
+  await machine.store.close();
+  machine.wait(150);
+  await (await machine.start()).run(5, () => [usage('db', 1)]);
+  expect(await unmeasuredSteps(machine, 0, 120)).toEqual([1]);
+  await machine.run(100, () => [usage('db', 1)]);
+  expect(await unmeasuredSteps(machine, 0, 120)).toEqual([0]);
 });
 
 it('a series that has ended just before a restart does not count as unknown after that restart', async () => {

@@ -36,7 +36,7 @@ interface AddedRow extends Window {
   readonly partial: PartialSlots;
 }
 
-/** A step counts as measured if it lacks less than both: a restart of the node, and a twentieth of the step. */
+/** A step counts as measured if it lacks less than both: a restart of the node, and a twentieth of the step's time so far. */
 const negligible = { seconds: 45, share: 0.05 } as const;
 
 type WantedSeries = Entry & { readonly slot: number };
@@ -166,7 +166,6 @@ export class StepTotals {
     // The step in which a file begins has the mean of the time since that beginning.
     const beginsAtMs = this.hasEarlierRows ? Number.NEGATIVE_INFINITY : this.#beginsAtMs;
     const firstStep = this.hasEarlierRows ? -1 : this.firstMeasuredStep;
-    const limit = Math.max(negligible.seconds, (negligible.share * stepMs) / 1_000);
     for (let step = 0; step < steps; step++) {
       const startMs = fromMs + step * stepMs;
       const endMs = Math.min(startMs + stepMs, untilMs);
@@ -174,6 +173,7 @@ export class StepTotals {
       // The first row may also have the seconds of a short minute before its step.
       const sinceMs = Math.max(beginsAtMs, step === firstStep ? startMs - minFirstRowMs : startMs);
       const absentSeconds = (endMs - sinceMs) / 1_000 - (this.#measuredSeconds[step] as number);
+      const limit = Math.max(negligible.seconds, (negligible.share * (endMs - sinceMs)) / 1_000);
       const unknown = this.#unknownSeconds?.subarray(step * count, (step + 1) * count) ?? [];
       if (isBeforeNode || Math.max(0, absentSeconds) + Math.max(0, ...unknown) > limit) unmeasured[step] = 1;
     }
