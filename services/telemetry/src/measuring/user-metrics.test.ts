@@ -57,6 +57,17 @@ describe('text files', () => {
     expect(readings.map(({ rank }) => rank)).toEqual(['job', 'local']);
   });
 
+  it('keep a series in the gossip while its value is NaN, so that the descriptor stays the same', async () => {
+    const telemetry = open();
+    const found: unknown[] = [];
+    for (const value of ['NaN', 'NaN', '0.25', 'NaN', '0.25']) {
+      machine.write('b.prom', `wait_seconds{quantile="0.5"} ${value}\n`);
+      const reading = (await telemetry.readSlow()).find(({ rank }) => rank === 'user');
+      found.push(reading?.obstacle ?? reading?.value);
+    }
+    expect(found).toEqual(['value', 'value', 0.25, undefined, 0.25]);
+  });
+
   it('need one line to publish a metric', async () => {
     machine.write('b.prom', 'backup_age_seconds 12\n');
     machine.write('notes.txt', 'other 1\n');

@@ -262,7 +262,7 @@ function addSource(
       value: Number.isNaN(one.value) || outdated !== undefined ? null : one.value,
       reason: outdated,
       rank: rankOf(one),
-      obstacle: obstacleOf(one, metric),
+      obstacle: obstacleOf(one, metric, previous.get(id)),
       isUntyped: one.isUntyped,
       sources: one === given ? sources : ofLabelled,
       original,
@@ -344,8 +344,14 @@ function isLocalDetail({ detail }: PrometheusSeries): boolean {
   return detail === 'bucket' || detail === 'creation';
 }
 
-function obstacleOf(series: PrometheusSeries, { exponent }: MetricDefinition): Obstacle | undefined {
+function obstacleOf(
+  series: PrometheusSeries,
+  { exponent }: MetricDefinition,
+  previous: Measurement | undefined,
+): Obstacle | undefined {
   if (isLocalDetail(series)) return 'detail';
+  // A quantile is NaN whenever its program is idle. The series keeps its place, since each change costs a new descriptor.
+  if (Number.isNaN(series.value) && previous !== undefined) return previous.obstacle;
   return fitsSample(series.value, exponent) ? undefined : 'value';
 }
 
