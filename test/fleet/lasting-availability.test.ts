@@ -66,12 +66,16 @@ it('a stopped node on a running machine, and a site on another machine, add no d
   expect(await downSecondsOf(fleet, 'other')).toBe(0);
 });
 
-it('a reboot does not turn the time in which only the node was stopped into downtime', async () => {
-  const fleet = await startLoneHost(sites['a check of its name']);
-  const host = fleet.machine('host-1');
-  host.node.stop();
-  await fleet.run('5h');
-  host.reboot('1m');
-  await fleet.run('3m');
-  expect(await downSecondsOf(fleet)).toBeLessThan(90);
-});
+it.each(['with', 'without'])(
+  'a reboot %s systemd does not turn the time of a stopped node into downtime',
+  async (systemd) => {
+    const fleet = await startLoneHost(sites['a check of its name']);
+    const host = fleet.machine('host-1');
+    if (systemd === 'without') host.files.remove('/run/systemd/system');
+    host.node.stop();
+    await fleet.run('5h');
+    host.reboot('1m');
+    await fleet.run('3m');
+    expect(await downSecondsOf(fleet)).toBeLessThan(90);
+  },
+);

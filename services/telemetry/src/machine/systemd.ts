@@ -118,9 +118,9 @@ export class Systemd {
     return output === null || /=(?:initializing|starting|stopping)/.test(output);
   }
 
-  /** Returns true only if systemd confirms that the machine has booted and is not shutting down. */
-  async confirmsRunning(): Promise<boolean> {
-    return /=(?:running|degraded)/.test((await this.#run('show', '--property=SystemState')) ?? '');
+  /** Returns true only if systemd confirms that the machine is shutting down. */
+  async confirmsShutdown(): Promise<boolean> {
+    return (await this.#run('show', '--property=SystemState'))?.includes('=stopping') === true;
   }
 
   /**

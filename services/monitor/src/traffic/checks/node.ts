@@ -247,8 +247,8 @@ export const checksFeature: Provider<typeof settings, OwnNeeds, Offers> = {
       },
       stop: async () => {
         source?.stop();
-        // If only the node stops, its machine may serve for weeks until the next boot. That time is unknown, and not down.
-        if (availability.ownSites.length > 0 && (await context.machine.systemd.confirmsRunning()))
+        // Unless the machine shuts down, it may serve for weeks until the next boot. That time is unknown, and not down.
+        if (availability.ownSites.length > 0 && !(await context.machine.systemd.confirmsShutdown()))
           for (const name of availability.ownSites) availability.noteOwnSite(name, null);
       },
       offers: {
