@@ -111,6 +111,34 @@ it('a node has an incident that began and ended in its absence, with the note', 
   expect(report.events.map(({ text }) => text)).toContainEqual(expect.stringContaining('Unlocked the table'));
 });
 
+it.for(['before', 'during'] as const)(
+  'a node that has crashed %s an outage takes its acknowledgements from the peers',
+  async (moment) => {
+    const fleet = await startShop();
+    const shop = fleet.machine('host-4').service('nginx');
+    const { node } = fleet.machine('host-1');
+    const request = { from: 'host-2', query: { name: 'shop' } };
+    if (moment === 'before') node.crash();
+    shop.isBlocked = true;
+    await fleet.run('40s');
+    await fleet.api('acknowledge', { from: 'host-2', query: { name: 'shop', comment: 'Looking' } });
+    await fleet.run('15s');
+    if (moment === 'during') node.crash();
+    await fleet.api('withdrawAcknowledgement', request);
+    await fleet.run('15s');
+    await fleet.api('acknowledge', request);
+    await fleet.run('15s');
+    shop.isBlocked = false;
+    await fleet.run('30s');
+    node.start();
+    await fleet.run('30s');
+    const [[seen], [taken]] = [await incidentsOf(fleet, 'check-down', 'host-2'), await incidentsOf(fleet, 'check-down')];
+    expect(seen?.acknowledgements).toMatchObject([{ comment: 'Looking', withdrawn: {} }, { comment: '' }]);
+    expect(taken?.acknowledgements).toEqual(seen?.acknowledgements);
+    expect(taken?.finding.acknowledged).toEqual(seen?.finding.acknowledged);
+  },
+);
+
 it.for(['crash', 'stall'] as const)('an end that all nodes have missed in a %s is called not seen', async (way) => {
   const fleet = await startShop(3);
   const shop = fleet.machine('host-3').service('nginx');

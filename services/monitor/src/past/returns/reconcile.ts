@@ -1,9 +1,10 @@
 /** Completes the incident log with what the peers saw in this node's absence. What this node saw itself stays as it is. */
 import { groupBy } from '@starling/contract';
 import { isAbsence } from '../../core/findings/finding-kinds.js';
+import { incidentLimits } from '../../core/incidents/incident-log.js';
 import type { LoggedIncident } from '../../core/incidents/incident.js';
 import { isDatedByReturn, type OwnAbsence } from '../../core/incidents/own-absence.js';
-import { membershipOf } from './summaries.js';
+import { type Acknowledgement, membershipOf } from './summaries.js';
 
 /** The incidents of one peer, with times on the clock of this node. */
 export interface PeerLog {
@@ -35,7 +36,7 @@ export function reconcile(
   /** This node's ids of the incidents, by the ids that the peers use. */
   const incidentIds = new Map<string, string>();
   for (const claims of occurrencesIn(peers)) {
-    const told = agreedOn(claims);
+    const told = withAcknowledgements(agreedOn(claims), confirmedAcknowledgementsOf(claims, peers));
     const own = (ownByKey.get(told.finding.key) ?? []).filter((entry) => overlap(entry, told));
     const ownId = own.find(({ finding }) => finding.incident !== undefined)?.finding.incident;
     if (ownId !== undefined && told.finding.incident !== undefined) incidentIds.set(told.finding.incident, ownId);
@@ -76,7 +77,8 @@ function agreedOn(claims: Claims): LoggedIncident {
   const ended = all.filter(({ outcome }) => outcome !== 'open' && outcome !== 'unknown');
   const deciding = [ended.length >= open.length ? ended : open, all].find(({ length }) => length > 0) ?? all;
   const startMs = medianOf(deciding.map((entry) => entry.startMs));
-  return { ...(deciding[0] as LoggedIncident), startMs, lastMs: medianOf(deciding.map((entry) => entry.lastMs)) };
+  const { acknowledgements: _, ...first } = deciding[0] as LoggedIncident;
+  return { ...first, startMs, lastMs: medianOf(deciding.map((entry) => entry.lastMs)) };
 }
 
 /**
@@ -89,13 +91,50 @@ function isConfirmed(told: LoggedIncident, claims: Claims, peers: readonly PeerL
   return !isContradicted && told.lastMs >= earliestMs;
 }
 
+/** An acknowledgement needs two peers, as an entry does. A single peer suffices if all other peers were away at that time. */
+function confirmedAcknowledgementsOf(claims: Claims, peers: readonly PeerLog[]): Acknowledgement[] {
+  const all = [...claims].flatMap(([peer, { acknowledgements = [] }]) => acknowledgements.map((item) => ({ peer, item })));
+  return [...groupBy(all, ({ item }) => idOf(item)).values()].flatMap((alike) => {
+    const tellers = new Set(alike.map(({ peer }) => peer));
+    const { item } = alike.find((one) => one.item.withdrawn !== undefined) ?? alike[0];
+    const isContradicted = peers.some((peer, i) => !tellers.has(i) && peer.presentSinceMs <= Date.parse(item.time));
+    return tellers.size >= 2 || !isContradicted ? item : [];
+  });
+}
+
+/** Adds the acknowledgements and the withdrawals that the entry lacks. Returns the same entry if it lacks nothing. */
+function withAcknowledgements(entry: LoggedIncident, told: readonly Acknowledgement[]): LoggedIncident {
+  const known = new Map(entry.acknowledgements?.map((item) => [idOf(item), item]));
+  const news = told.flatMap((item) => {
+    const own = known.get(idOf(item));
+    if (own === undefined) return known.size < incidentLimits.maxAcknowledgements ? item : [];
+    return item.withdrawn && !own.withdrawn ? { ...own, withdrawn: item.withdrawn } : [];
+  });
+  if (news.length === 0) return entry;
+  for (const item of news) known.set(idOf(item), item);
+  const acknowledgements = [...known.values()]
+    .sort((a, b) => Date.parse(a.time) - Date.parse(b.time))
+    .slice(0, incidentLimits.maxAcknowledgements);
+  // The finding of an entry keeps its last acknowledgement, as in the log of a node that has seen the incident.
+  const { withdrawn: _, ...acknowledged } = acknowledgements.at(-1) as Acknowledgement;
+  return { ...entry, acknowledgements, finding: { ...entry.finding, acknowledged } };
+}
+
+function idOf({ time, by }: Acknowledgement): string {
+  return `${time} ${by}`;
+}
+
 /** @param own this node's entries about the occurrence */
 function correctionsOf(own: readonly LoggedIncident[], told: LoggedIncident, absence: OwnAbsence): LoggedIncident[] {
   const inOrder = [...own].sort((a, b) => a.startMs - b.startMs);
   return inOrder.flatMap((entry, i) => {
     const started = i === 0 ? withToldStart(entry, told, absence) : entry;
     // If this node has several entries for one occurrence, each entry lasts until the next entry begins.
-    const corrected = withToldEnd(started, told, absence, inOrder[i + 1]?.startMs);
+    const nextMs = inOrder[i + 1]?.startMs;
+    const isOfEntry = ({ time }: Acknowledgement): boolean =>
+      (i === 0 || Date.parse(time) >= entry.startMs) && Date.parse(time) < (nextMs ?? Number.POSITIVE_INFINITY);
+    const ended = withToldEnd(started, told, absence, nextMs);
+    const corrected = withAcknowledgements(ended, told.acknowledgements?.filter(isOfEntry) ?? []);
     return corrected === entry ? [] : corrected;
   });
 }

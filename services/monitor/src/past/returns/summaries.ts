@@ -1,13 +1,16 @@
 /** The form in which a node hands its incidents to a peer: each entry of the log, without its bulky evidence. */
-import { type Finding, parseIncidentId, printable, schemas, type Statement } from '@starling/contract';
+import { type Finding, parseIncidentId, personSources, printable, schemas, type Statement } from '@starling/contract';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import { completeFinding } from '../../core/findings/finder.js';
 import { kindOf } from '../../core/findings/finding-kinds.js';
 import { quietIf } from '../../core/findings/quiet.js';
+import { incidentLimits } from '../../core/incidents/incident-log.js';
 import { describeIncident, type LoggedIncident } from '../../core/incidents/incident.js';
 
 /** The fields that join a cause and its victims into one incident. */
 type Membership = Pick<Finding, 'role' | 'incident' | 'causeKey'>;
+
+export type Acknowledgement = NonNullable<Finding['acknowledged']>;
 
 const statementSchema = schemas.finding.properties.statement;
 const subjectTypes = ['node', 'pair', 'zone', 'network'] as const;
@@ -28,6 +31,7 @@ interface Summary extends Membership, Pick<Finding, 'node' | 'name' | 'cause' | 
   readonly about?: string;
   /** The reasons why the finding has sent no message. */
   readonly reasons?: readonly string[];
+  readonly acknowledgements?: readonly Acknowledgement[];
 }
 
 /** A node's incidents. All times are Unix times by the clocks of most nodes. */
@@ -77,6 +81,16 @@ export const incidentsCopy: StateDeclaration<IncidentsCopy> = {
           statement: statementSchema,
           about: stored.text,
           reasons: stored.list(stored.text),
+          acknowledgements: stored.list(
+            stored.object(
+              { by: stored.text, comment: stored.text, time: stored.text },
+              {
+                person: stored.object({ name: stored.text, source: { enum: personSources } }),
+                signedBy: stored.text,
+                withdrawn: stored.object({ time: stored.text, signedBy: stored.text }),
+              },
+            ),
+          ),
         },
       ),
     ),
@@ -116,7 +130,7 @@ export function membershipOf({ role, incident, causeKey }: Membership): Membersh
 }
 
 function summaryOf(incident: LoggedIncident, errorMs: number): Summary {
-  const { id, startMs, lastMs, outcome, finding } = incident;
+  const { id, startMs, lastMs, outcome, finding, acknowledgements } = incident;
   const { severity, subject, node, name, cause, text, statement, about, isCondition, quietReasons } = finding;
   const facts = Object.entries(finding.evidence).filter(
     ([, fact]) => typeof fact === 'string' || Number.isFinite(fact),
@@ -140,6 +154,7 @@ function summaryOf(incident: LoggedIncident, errorMs: number): Summary {
     ...(statement && { statement }),
     ...(about !== undefined && { about }),
     ...(quietReasons && { reasons: quietReasons }),
+    ...(acknowledgements && { acknowledgements }),
     ...membershipOf(finding),
   };
 }
@@ -175,5 +190,34 @@ function entryOf(summary: Summary, toOwnClock: (atMs: number) => number): Logged
     ...membershipOf(summary),
   };
   const times = { startMs: toOwnClock(summary.startMs), lastMs: toOwnClock(summary.lastMs) };
-  return { id, ...times, outcome, source: 'recorded', finding, steps: [], toldTitle: printable(summary.title) };
+  const acknowledgements = (summary.acknowledgements ?? [])
+    .slice(0, incidentLimits.maxAcknowledgements)
+    .filter(({ time, withdrawn }) => isTime(time) && isTime(withdrawn?.time ?? time))
+    .map(printableAcknowledgementOf);
+  const toldTitle = printable(summary.title);
+  return {
+    id,
+    ...times,
+    outcome,
+    source: 'recorded',
+    finding,
+    steps: [],
+    toldTitle,
+    ...(acknowledgements.length > 0 && { acknowledgements }),
+  };
+}
+
+function isTime(text: string): boolean {
+  return new Date(text).toJSON() === text;
+}
+
+function printableAcknowledgementOf({ by, comment, time, person, signedBy, withdrawn }: Acknowledgement): Acknowledgement {
+  return {
+    by: printable(by),
+    comment: printable(comment),
+    time,
+    ...(person && { person: { name: printable(person.name), source: person.source } }),
+    ...(signedBy !== undefined && { signedBy: printable(signedBy) }),
+    ...(withdrawn && { withdrawn: { time: withdrawn.time, signedBy: printable(withdrawn.signedBy) } }),
+  };
 }
