@@ -1,5 +1,6 @@
 /** An expired certificate ends the gossip, but not the watching. */
 import { expect } from 'vitest';
+import { runCommand } from './rig/command-line.js';
 import type { Fleet, FleetSpec } from './rig/fleet.js';
 import { hosts, nginx } from './rig/layouts.js';
 import { story } from './rig/story.js';
@@ -100,6 +101,21 @@ story('an intermediate that ends is one incident for all its nodes', underEnding
   setCertificates(fleet, all, '365d');
   await fleet.run('5m');
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Resolved[^]*no longer endangers a node/)]);
+});
+
+story('doctor lists the end of an authority before any message does', network(2), async ({ fleet }) => {
+  const period = { notBeforeMs: epochMs, notAfterMs: epochMs + toMs('30d') };
+  const issuing = { notBeforeMs: epochMs - toMs('305d'), notAfterMs: epochMs + toMs('60d'), source: 'tls.crt' };
+  const authorities = [
+    { ...issuing, subject: 'CN=issuing', isRoot: false },
+    { ...issuing, notAfterMs: epochMs + toMs('900d'), subject: 'CN=root', isRoot: true },
+  ];
+  for (const { node } of fleet.machines) node.certificate = { ...period, authorities };
+  await fleet.run('3m');
+  const { code, output } = await runCommand(fleet.machine('host-1'), ['doctor']);
+  expect(output).toMatch(/Advice\n[^]*The intermediate certificate "CN=issuing" ends at 20\d\d-/);
+  expect(output).not.toContain('CN=root');
+  expect([code, fleet.takeTexts()]).toEqual([0, []]);
 });
 
 story(

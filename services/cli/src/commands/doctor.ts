@@ -4,6 +4,7 @@ import {
   type CoverageResponse,
   describeGapCount,
   type EditInstructions,
+  formatTimestamp,
   type PolicyPlace,
   stepOfCheck,
   stepsOfGap,
@@ -83,6 +84,10 @@ function linesOfAdvice(coverage: CoverageResponse, place: PolicyPlace, showsAll:
   const lines = [
     ...(logs === undefined ? [] : [`  ${logs.remedy}`, ...linesOfSteps(stepsOfGap(logs, place))]),
     ...adviceOnChecks(coverage, place, showsAll),
+    ...(coverage.endingAuthorities ?? []).map(
+      ({ subject, isRoot, end }) =>
+        `  The ${isRoot ? 'root' : 'intermediate'} certificate "${subject}" ends at ${formatTimestamp(Date.parse(end) / 1_000)}. Check that something renews it.`,
+    ),
   ];
   return lines.length === 0 ? [] : ['', 'Advice', ...lines];
 }

@@ -54,7 +54,16 @@ export const getCoverage = {
       items: proposedCheck,
       description: 'Advice, and no gaps: a proposed check for each declared public name that has none',
     },
-  }),
+    endingAuthorities: {
+      type: 'array',
+      items: object({
+        subject: { type: 'string', description: 'Such as `CN=issuing`' },
+        isRoot: { type: 'boolean' },
+        end: { type: 'string', format: 'date-time' },
+      }),
+      description: 'The certificate authorities above the answering node that end within 90 days',
+    },
+  }, ['endingAuthorities']),
 } as const satisfies ApiRoute;
 
 export type GapInfo = FromSchema<typeof gap>;

@@ -1,7 +1,7 @@
 /** A leaf of this pod's own from cert-manager, renewed in time (docs/operate/certificates.md). */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@starling/gossip';
-import { parseCertificates, RecentRoots, TrustedRoots } from '@starling/runtime/certificates';
+import { type Authority, parseCertificates, RecentRoots, renewalLeadMsOf, TrustedRoots } from '@starling/runtime/certificates';
 import type { StoredFile } from '@starling/runtime';
 import {
   type CertificateSource,
@@ -43,6 +43,8 @@ const maxBackoffMs = 300_000;
 /** Kubernetes updates the files in all pods within a minute and a half. Nobody should use a certificate under a new root before. */
 const updateMs = 90_000;
 const pollMs = 1_000;
+/** While an authority is due, the issuer is asked at most this often: every 12 to 18 hours of the last 14 days. */
+const questionsPerLead = 28;
 
 /** @throws CertificateError if the first request fails or the roots are missing: Kubernetes then restarts the pod */
 export async function openRequestSource(options: RequestSourceOptions): Promise<CertificateSource> {
@@ -111,7 +113,8 @@ export async function openRequestSource(options: RequestSourceOptions): Promise<
     try {
       const certificates = check(candidate, await readRoots(), true);
       issued = candidate;
-      nextRequestMs = candidate.request === requestKey ? renewAtMs(certificates, random) : 0;
+      const questionMs = askIssuerAtMs(certificates.authorities, certificates.notBeforeMs, random);
+      nextRequestMs = candidate.request === requestKey ? Math.min(questionMs, renewAtMs(certificates, random)) : 0;
       return certificates;
     } catch {
       return null;
@@ -135,7 +138,8 @@ export async function openRequestSource(options: RequestSourceOptions): Promise<
       const certificates = checkAnswer(next, await readTrusted());
       // If the certificate of the issuer expires soon, so does each new one. Wait for a third of the remaining time.
       const earliestMs = wallMs() + (certificates.notAfterMs - wallMs()) / 3;
-      nextRequestMs = Math.max(earliestMs, renewAtMs(certificates, random));
+      const questionMs = askIssuerAtMs(certificates.authorities, wallMs(), random);
+      nextRequestMs = Math.min(questionMs, Math.max(earliestMs, renewAtMs(certificates, random)));
       [issued, failures, isRootReplaced] = [next, 0, false];
       hasRequestFailed = !present.verifyChain(chainOf(next)).ok;
       if (file !== undefined) await saveCertificate(file, { ...next, request: requestKey });
@@ -162,6 +166,19 @@ export async function openRequestSource(options: RequestSourceOptions): Promise<
     const present = await readRoots();
     if (hasRequestFailed && issued !== null) check(issued, present, true);
   });
+}
+
+/**
+ * Only a new certificate shows whether an authority has been renewed. Returns when to request a certificate for that
+ * reason, which is before the monitor warns of the authority's end.
+ */
+function askIssuerAtMs(authorities: readonly Authority[], issuedAtMs: number, random: Random): number {
+  const timesMs = authorities.map((authority) => {
+    const leadMs = renewalLeadMsOf(authority);
+    const pauseMs = leadMs / questionsPerLead;
+    return Math.max(authority.notAfterMs - leadMs, issuedAtMs + pauseMs) + (random() * pauseMs) / 2;
+  });
+  return Math.min(...timesMs);
 }
 
 class RootReplacedError extends Error {

@@ -1,3 +1,4 @@
+export { renewalLeadMsOf } from './authority-renewal.js';
 export {
   keyIdOf,
   leafKeyType,

@@ -3,6 +3,7 @@ import {
   countMembers,
   countOf,
   type CoverageResponse,
+  dayMs,
   type Finding,
   formatCount,
   formatRoundSpan,
@@ -15,6 +16,7 @@ import {
   type RouteHandlers,
   type ScopeResponse,
 } from '@starling/contract';
+import type { Authority } from '@starling/runtime/certificates';
 import { type NodeId, runsMonitor } from '@starling/gossip/format';
 import { blindSpotsKind, coreSubjects, unprobedSubject } from '@starling/telemetry/records/blind-spots';
 import type { Needs } from '../../core/feature/needs.js';
@@ -56,12 +58,15 @@ export interface Expected {
 
 export interface CoverageSources extends Needs<'network' | 'policy' | 'findings'> {
   readonly countExpected: (nodes: readonly NodeId[], record: FinderView['record']) => Expected;
+  /** Returns the certificate authorities above this node. */
+  readonly authorities?: () => readonly Authority[];
 }
 
 const maxListedGaps = 200;
 const maxGapsInLine = 12;
 /** Within this time, a node has found its sites, and has seen whether their routers count its probes. */
 const firstLookMs = 240_000;
+const authorityNoticeMs = 90 * dayMs;
 
 /** The coverage at one moment. Nothing is kept, so a node that nobody asks computes nothing. */
 export class Coverage {
@@ -118,6 +123,7 @@ export class Coverage {
       omitted: this.#sites.omitted + Math.max(0, gaps.length - maxListedGaps),
       isStarting: this.#view.nodes.some((node) => runsMonitor(node) && this.#isStarting(node)),
       uncheckedSites: this.#siteChecks.advice.filter(({ name }) => !gaps.some(({ check }) => check?.name === name)),
+      endingAuthorities: this.#endingAuthorities(),
     };
   }
 
@@ -140,6 +146,13 @@ export class Coverage {
     const notice = senders === 0 ? ' No machine sends notifications.' : '';
     const text = `Watched: ${this.#watched().join(', ') || 'whether the replicas report'}. Not watched: ${unwatched.join(', ')}.${notice}`;
     return { asOf, ports, mounts, checks, senders, text };
+  }
+
+  #endingAuthorities(): NonNullable<CoverageResponse['endingAuthorities']> {
+    const limitMs = Date.parse(this.#view.asOf.time) + authorityNoticeMs;
+    return (this.#sources.authorities?.() ?? [])
+      .filter(({ notAfterMs }) => notAfterMs < limitMs)
+      .map(({ subject, isRoot, notAfterMs }) => ({ subject, isRoot, end: new Date(notAfterMs).toISOString() }));
   }
 
   #isStarting({ id, state, stateSinceSeconds }: NodeStatus): boolean {

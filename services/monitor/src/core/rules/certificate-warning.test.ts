@@ -64,14 +64,24 @@ describe('an authority', () => {
     return isDue ? expiryFactsOf({ certificate: () => certificate }, renewedBy, now) : null;
   };
 
-  it.each([null, 'cert-manager'])('of ten years is named 90 days before its end, if %s renews', (renewedBy) => {
-    expect(judge([-1, 29], [-3_559, 91], renewedBy)).toBeNull();
-    for (const daysLeft of [89, 3])
-      expect(judge([-1, 29], [daysLeft - 3_650, daysLeft], renewedBy)).toEqual({
+  it.each([null, 'cert-manager'])('of ten years is named 13 days before its end, if %s renews', (renewedBy) => {
+    expect(judge([-1, 9], [-3_636, 14], renewedBy)).toBeNull();
+    for (const daysLeft of [12.9, 3])
+      expect(judge([-1, 9], [daysLeft - 3_650, daysLeft], renewedBy)).toEqual({
         authority: 'the intermediate certificate "CN=issuing"',
         authorityEnd: new Date(daysLeft * dayMs).toISOString(),
         authorityRemedy: expect.stringContaining('in tls.crt'),
       });
+  });
+
+  it('of ten years is named 90 days before its end, if nothing renews the node certificate', () => {
+    expect(judge([-1, 300], [-3_559, 91], null)).toBeNull();
+    expect(judge([-1, 300], [-3_561, 89], null)).toHaveProperty('authority');
+  });
+
+  it('is silent while it may still be renewed in time', () => {
+    expect(judge([-1, 29], [-334, 31], 'cert-manager')).toBeNull();
+    expect(judge([-1, 29], [-74, 16], 'cert-manager')).toBeNull();
   });
 
   it('that ends before a certificate that nothing renews is named with a quarter of its own lifetime left', () => {
@@ -81,7 +91,7 @@ describe('an authority', () => {
 
   it('is silent while a certificate from before its ordinary renewal is in use', () => {
     expect(judge([-19, 11], [-79, 11.5], 'cert-manager')).toBeNull();
-    expect(judge([-6, 24], [-26, 4], 'cert-manager')).toBeNull();
+    expect(judge([-5.5, 24.5], [-25.5, 4.5], 'cert-manager')).toBeNull();
     expect(judge([-19, 11], [-78, 12], null)).toBeNull();
   });
 
@@ -92,14 +102,14 @@ describe('an authority', () => {
 
   it('is not blamed for a node certificate that is overdue, and does not hide that certificate', () => {
     expect(judge([-25, 5], [-100, 3_000], 'cert-manager')).not.toHaveProperty('authority');
-    expect(judge([-25, 5], [-3_600, 50], 'cert-manager')).toMatchObject({
+    expect(judge([-4, 1], [-3_642, 8], 'cert-manager')).toMatchObject({
       authority: expect.stringContaining('CN=issuing'),
       renewer: 'cert-manager',
     });
   });
 
   it('yields to the root if both end together', () => {
-    expect(judge([-1, 29], [-3_600, 50], null, [-3_600, 50])).toMatchObject({
+    expect(judge([-1, 300], [-3_600, 50], null, [-3_600, 50])).toMatchObject({
       authority: 'the root certificate "CN=root"',
       authorityRemedy: expect.stringMatching(/ca\.crt.*starling replace-root/),
     });

@@ -1,21 +1,30 @@
 /**
  * Measures how long the certificates of the node and of its gateway last, and says what to do about their end.
  *
- * A renewal of the node certificate does not prolong the authorities above it. So an authority that nothing renews is
- * measured against its own lifetime, and the warning then names that authority instead of the node certificate.
+ * A renewal of the node certificate does not prolong the authorities above it, so they are measured too, and the warning then
+ * names the authority. If no program renews the node certificate, an authority is measured against its own lifetime.
+ * Otherwise the authority may have a successor that this node has not seen. A pod therefore requests a certificate 14 days
+ * before the authority ends (request-source.ts), and the warning comes a day later if the answer still has that authority.
  */
 import { X509Certificate } from 'node:crypto';
 import { dayMs, formatTimestamp } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
 import type { ValidityPeriod } from '@starling/gossip/format';
 import { readText, setting } from '@starling/runtime';
-import type { Authority } from '@starling/runtime/certificates';
+import { type Authority, renewalLeadMsOf } from '@starling/runtime/certificates';
 import type { OwnNode, Reading } from '@starling/telemetry/feature/feature';
 import type { FileContent } from '../feature/watch-file.js';
 import type { Explanation } from '@starling/telemetry/records/conditions';
 
 type OwnCertificate = ReturnType<OwnNode['certificate']>;
 type CertificateHolder = Pick<OwnNode, 'certificate' | 'renewalObstacle'>;
+
+interface RatedAuthority extends Authority {
+  /** True if the node certificate outlasts the authority, or ends together with it. */
+  readonly endsChain: boolean;
+  /** The value for the rule, which is 0 at the end of the authority. */
+  readonly ratio: number;
+}
 
 /**
  * A node warns when a quarter of its certificate's lifetime is left. For that calculation, the lifetime is capped at
@@ -24,13 +33,8 @@ type CertificateHolder = Pick<OwnNode, 'certificate' | 'renewalObstacle'>;
 const maxLifetimeMs = 360 * dayMs;
 /** The threshold of the default rule `certificate-expiring`. */
 const warningRatio = 0.25;
-/**
- * cert-manager renews an authority when a third of its lifetime is left. An authority that has issued a certificate with
- * less than the usual share left is therefore not renewed by a program. SPIRE's authorities live for days at most, and
- * issue until a sixth of their lifetime is left.
- */
-const overdueShares = { usual: 0.3, shortLived: 0.15 } as const;
-const maxShortLifetimeMs = 7 * dayMs;
+/** A pod has a fourteenth of `renewalLeadMsOf`, which is usually one day, to get the answer of its issuer. */
+const warnedShareOfLead = 13 / 14;
 
 export const renewalSettings = {
   renewedBy: setting(
@@ -58,8 +62,8 @@ export const gatewayCertificateMetric: MetricDefinition = {
  * rules. The metric is not published, because other nodes already know the certificate's dates.
  */
 export function certificateReading(certificate: OwnCertificate, renewedBy: string | null, now: Now): Reading {
-  const periods = [lastingPeriodOf(certificate), ...unrenewedAuthoritiesOf(certificate, renewedBy)];
-  return { metric: certificateMetric, value: Math.min(...periods.map((period) => remainingRatioOf(period, now))) };
+  const ratios = threateningAuthoritiesOf(certificate, renewedBy, now).map(({ ratio }) => ratio);
+  return { metric: certificateMetric, value: Math.min(remainingRatioOf(lastingPeriodOf(certificate), now), ...ratios) };
 }
 
 function lastingPeriodOf({ notBeforeMs, notAfterMs, lastsUntilMs = notAfterMs }: OwnCertificate): ValidityPeriod {
@@ -67,17 +71,18 @@ function lastingPeriodOf({ notBeforeMs, notAfterMs, lastsUntilMs = notAfterMs }:
 }
 
 /**
- * An authority may have been renewed since it issued the node certificate, and the next renewal of that certificate then
- * brings the new authority. So an authority counts only if it was overdue when it issued the certificate, or if it ends
- * first and no program renews the certificate.
+ * Returns the authorities whose end threatens the node. An authority that outlasts the node certificate may have been renewed
+ * unseen, so it counts only if it has issued that certificate after its successor was due.
  */
-function unrenewedAuthoritiesOf(certificate: OwnCertificate, renewedBy: string | null): Authority[] {
+function threateningAuthoritiesOf(certificate: OwnCertificate, renewedBy: string | null, now: Now): RatedAuthority[] {
   const chain = lastingPeriodOf(certificate);
-  return (certificate.authorities ?? []).filter(({ notBeforeMs, notAfterMs }) => {
-    const lifetimeMs = notAfterMs - notBeforeMs;
-    const share = lifetimeMs <= maxShortLifetimeMs ? overdueShares.shortLived : overdueShares.usual;
-    const wasOverdue = notAfterMs - chain.notBeforeMs < share * lifetimeMs;
-    return wasOverdue || (renewedBy === null && notAfterMs <= chain.notAfterMs);
+  return (certificate.authorities ?? []).flatMap((authority): RatedAuthority | [] => {
+    const endsChain = authority.notAfterMs <= chain.notAfterMs;
+    if (endsChain && renewedBy === null) return { ...authority, endsChain, ratio: remainingRatioOf(authority, now) };
+    const leadMs = renewalLeadMsOf(authority);
+    if (!endsChain && chain.notBeforeMs < authority.notAfterMs - leadMs) return [];
+    const ratio = (warningRatio * (authority.notAfterMs - now.wallMs)) / (warnedShareOfLead * leadMs);
+    return { ...authority, endsChain, ratio };
   });
 }
 
@@ -125,23 +130,24 @@ export type ExpiryFacts = {
 export function expiryFactsOf(self: CertificateHolder, renewedBy: string | null, now: Now): ExpiryFacts {
   const chain = lastingPeriodOf(self.certificate());
   const chainRatio = remainingRatioOf(chain, now);
-  const endsChain = ({ notAfterMs }: Authority): boolean => notAfterMs <= chain.notAfterMs;
   // If authorities end together, the highest authority is named, because the authorities below cannot outlast it.
-  const [authority] = unrenewedAuthoritiesOf(self.certificate(), renewedBy)
-    .filter((one) => endsChain(one) || remainingRatioOf(one, now) < Math.max(chainRatio, warningRatio))
+  const [authority] = threateningAuthoritiesOf(self.certificate(), renewedBy, now)
+    .filter(({ endsChain, ratio }) => (endsChain && renewedBy === null) || ratio < Math.max(chainRatio, warningRatio))
     .reverse()
     .sort((a, b) => a.notAfterMs - b.notAfterMs);
-  const remedy = describeObstacle(self) ?? 'renew the certificate, or correct the clock';
+  const obstacle = describeObstacle(self);
+  const remedy = obstacle ?? 'renew the certificate, or correct the clock';
   const own = renewedBy === null ? { remedy } : { remedy, renewer: renewedBy };
   if (authority === undefined) return own;
-  const { isRoot, subject, source, notAfterMs } = authority;
+  const { isRoot, subject, source, notAfterMs, endsChain } = authority;
   return {
     authority: `the ${isRoot ? 'root' : 'intermediate'} certificate "${subject}"`,
     authorityEnd: new Date(notAfterMs).toISOString(),
     authorityRemedy: isRoot
       ? `replace the root in ${source} (on hosts with "starling replace-root")`
       : `renew the intermediate in ${source}, and issue the certificates of the nodes again`,
-    ...(!endsChain(authority) && chainRatio < warningRatio && own),
+    // While the issuer does not answer, nobody knows whether the authority has a successor.
+    ...((obstacle !== null || (!endsChain && chainRatio < warningRatio)) && own),
   };
 }
 
