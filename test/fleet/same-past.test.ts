@@ -132,7 +132,10 @@ it.for(['before', 'during'] as const)(
     await fleet.run('30s');
     node.start();
     await fleet.run('30s');
-    const [[seen], [taken]] = [await incidentsOf(fleet, 'check-down', 'host-2'), await incidentsOf(fleet, 'check-down')];
+    const [[seen], [taken]] = [
+      await incidentsOf(fleet, 'check-down', 'host-2'),
+      await incidentsOf(fleet, 'check-down'),
+    ];
     expect(seen?.acknowledgements).toMatchObject([{ comment: 'Looking', withdrawn: {} }, { comment: '' }]);
     expect(taken?.acknowledgements).toEqual(seen?.acknowledgements);
     expect(taken?.finding.acknowledged).toEqual(seen?.finding.acknowledged);

@@ -180,6 +180,8 @@ export const nodeFeatures = listFeatures(features, async (start, node: NodeServi
     withSilences: evaluator.results.withSilences,
     findings,
     problems,
+    loggedIncidents,
+    handOver,
     exceptions,
     storage,
     registry,

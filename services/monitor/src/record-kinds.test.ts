@@ -26,6 +26,7 @@ const extendedKinds = [
   'client-traits',
   'reached-ports',
   'outages',
+  'receipts',
 ];
 /** Returns how many lists a kind has gained since its first release. */
 const additionsOf = (name: string): number =>

@@ -50,6 +50,7 @@ import { workloadWaitsFile } from '../../../services/monitor/src/traffic/examina
 import { usualWaitsFile } from '../../../services/monitor/src/traffic/examination/saved-waits.js';
 import { dependenciesFile, namespaceEdgesFile } from '../../../services/monitor/src/traffic/dependencies/stored.js';
 import { nameFile } from '../../../services/monitor/src/core/policy/former-self.js';
+import { openAlertsFile } from '../../../services/monitor/src/alerting/notifications/orphaned-alerts.js';
 import { sendersFile } from '../../../services/monitor/src/alerting/notifications/sender-memory.js';
 import { movedChatsFile } from '../../../services/monitor/src/alerting/notifications/moved-chats.js';
 import { sightFile } from '../../../services/monitor/src/alerting/gaps/node.js';
@@ -369,6 +370,7 @@ export const samples: Readonly<Record<string, Sample>> = {
   'program-conditions.json': stateSample(programsFile, programConditionsKind.examples[1] ?? []),
   'welcomed.json': textSample(JSON.stringify, (text) => parseState(welcomedFile, text), ['5f1c0a9e']),
   'name.json': textSample(JSON.stringify, (text) => parseState(nameFile, text), storedName),
+  'open-alerts.json': stateSample(openAlertsFile, { '5f1c0a9e5f1c0a9e': 3 }),
   'senders.json': textSample(JSON.stringify, (text) => parseState(sendersFile, text), {
     senders: [{ id: '5d'.repeat(32), name: 'web-1', receivers: ['pager'], isEphemeral: false, lostSinceMs: timeMs }],
     losses: { senders: [{ name: 'web-1', sinceMs: timeMs }], receivers: [{ name: 'pager', sinceMs: timeMs }] },

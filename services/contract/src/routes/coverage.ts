@@ -35,35 +35,38 @@ export const getCoverage = {
   method: 'GET',
   path: '/v1/coverage',
   summary: 'What is watched, each gap with its remedy, and whether messages get out',
-  response: object({
-    asOf,
-    watched: { type: 'array', items: { type: 'string' }, description: 'Such as `5 machines` and `12 sites`' },
-    messages: object({
-      senders: { type: 'integer', description: 'Nodes that report and have a receiver' },
-      receivers: { type: 'array', items: { type: 'string' } },
-      text: { type: 'string', description: 'Such as `3 machines send to chat and pager; no delivery is failing`' },
-    }),
-    gaps: { type: 'array', items: gap, description: 'Up to 200 gaps: failing, then open, then accepted' },
-    omitted: { type: 'integer', description: 'The number of further gaps' },
-    isStarting: {
-      type: 'boolean',
-      description: 'True while a node has just started, and may still find sites and gaps',
-    },
-    uncheckedSites: {
-      type: 'array',
-      items: proposedCheck,
-      description: 'Advice, and no gaps: a proposed check for each declared public name that has none',
-    },
-    endingAuthorities: {
-      type: 'array',
-      items: object({
-        subject: { type: 'string', description: 'Such as `CN=issuing`' },
-        isRoot: { type: 'boolean' },
-        end: { type: 'string', format: 'date-time' },
+  response: object(
+    {
+      asOf,
+      watched: { type: 'array', items: { type: 'string' }, description: 'Such as `5 machines` and `12 sites`' },
+      messages: object({
+        senders: { type: 'integer', description: 'Nodes that report and have a receiver' },
+        receivers: { type: 'array', items: { type: 'string' } },
+        text: { type: 'string', description: 'Such as `3 machines send to chat and pager; no delivery is failing`' },
       }),
-      description: 'The certificate authorities above the answering node that end within 90 days',
+      gaps: { type: 'array', items: gap, description: 'Up to 200 gaps: failing, then open, then accepted' },
+      omitted: { type: 'integer', description: 'The number of further gaps' },
+      isStarting: {
+        type: 'boolean',
+        description: 'True while a node has just started, and may still find sites and gaps',
+      },
+      uncheckedSites: {
+        type: 'array',
+        items: proposedCheck,
+        description: 'Advice, and no gaps: a proposed check for each declared public name that has none',
+      },
+      endingAuthorities: {
+        type: 'array',
+        items: object({
+          subject: { type: 'string', description: 'Such as `CN=issuing`' },
+          isRoot: { type: 'boolean' },
+          end: { type: 'string', format: 'date-time' },
+        }),
+        description: 'The certificate authorities above the answering node that end within 90 days',
+      },
     },
-  }, ['endingAuthorities']),
+    ['endingAuthorities'],
+  ),
 } as const satisfies ApiRoute;
 
 export type GapInfo = FromSchema<typeof gap>;

@@ -1,7 +1,13 @@
 /** A leaf of this pod's own from cert-manager, renewed in time (docs/operate/certificates.md). */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@starling/gossip';
-import { type Authority, parseCertificates, RecentRoots, renewalLeadMsOf, TrustedRoots } from '@starling/runtime/certificates';
+import {
+  type Authority,
+  parseCertificates,
+  RecentRoots,
+  renewalLeadMsOf,
+  TrustedRoots,
+} from '@starling/runtime/certificates';
 import type { StoredFile } from '@starling/runtime';
 import {
   type CertificateSource,

@@ -151,6 +151,7 @@ class ReplayedSender {
       log: { info: () => undefined, warn: () => undefined },
       sinks: sinks.ok ? sinks.value : [],
       heartbeat: null,
+      orphans: () => ({ counts: {}, problems: [] }),
       pageUrl: null,
       routes: () => [],
       send: async (sink, message, context) => {

@@ -53,9 +53,17 @@ export interface ReceiptsRecord {
   readonly receipts: readonly Receipt[];
   /** The latest problems whose end some receiver is still owed. */
   readonly endedProblems: readonly EndedProblem[];
+  /** The checksum of the address of each item of `sinks`. The list is empty in release 0.9.0. */
+  readonly checksums: readonly number[];
 }
 
-export const receiptLimits = { maxReceipts: 256, maxSinks: 16, maxSinkNameBytes: 128, maxEndedProblems: 16 } as const;
+export const receiptLimits = {
+  maxReceipts: 256,
+  maxSinks: 16,
+  maxSinkNameBytes: 128,
+  maxEndedProblems: 16,
+  maxChecksum: 255,
+} as const;
 
 const maxSerial = 2 ** 35 - 1;
 /** The lists share one bundle. A usual receipt takes about 25 bytes, and a usual description about 200 bytes. */
@@ -128,7 +136,7 @@ export const receiptsKind: RecordKind<ReceiptsRecord> = {
   },
   summary: 'Which receiver has taken which notification, so that any sender can deliver what a receiver still lacks.',
   examples: [
-    { sinks: [], receipts: [], endedProblems: [] },
+    { sinks: [], receipts: [], endedProblems: [], checksums: [] },
     {
       sinks: [{ name: 'pager ntfy.sh', type: 'ntfy', isNamed: true, takenAtMs: 1_800_000_000_000 }],
       receipts: [
@@ -157,6 +165,7 @@ export const receiptsKind: RecordKind<ReceiptsRecord> = {
           note: 'removed',
         },
       ],
+      checksums: [200],
     },
   ],
   ...codecOf(
@@ -164,6 +173,7 @@ export const receiptsKind: RecordKind<ReceiptsRecord> = {
       sinks: field.list(sink, receiptLimits.maxSinks),
       receipts: newestWithin(field.list(receipt, receiptLimits.maxReceipts), maxReceiptsBytes),
       endedProblems: newestWithin(field.list(endedProblem, receiptLimits.maxEndedProblems), maxEndedBytes),
+      checksums: field.appended(field.list(field.integer(receiptLimits.maxChecksum), receiptLimits.maxSinks), []),
     }),
   ),
 };

@@ -64,7 +64,13 @@ export const coverageFeature: Provider<NoSettings, OwnNeeds, Offers> = {
       });
     };
     state.track(context.startBlindSpots({ clock, scheduler, onChange }, state.loaded));
-    const sources: CoverageSources = { network, policy, findings, countExpected, authorities: () => self.certificate().authorities ?? [] };
+    const sources: CoverageSources = {
+      network,
+      policy,
+      findings,
+      countExpected,
+      authorities: () => self.certificate().authorities ?? [],
+    };
     let scraped = { atMs: Number.NEGATIVE_INFINITY, gaps: [] as readonly Gap[] };
     addGapMetrics(context.registry, () => {
       // The metrics of one scrape share one computation.

@@ -2,6 +2,7 @@
 import type { Result } from '@starling/gossip';
 import type { NamedAddress } from '../../core/feature/receiver-transport.js';
 import { receiverNamePattern } from '../../records/notification-records.js';
+import { checksumOf } from './address-checksum.js';
 import { isMailUrl } from './mail-address.js';
 import type { Receiver } from './receiver.js';
 import * as listedReceivers from './receivers/index.js';
@@ -13,11 +14,13 @@ export interface Sink extends NamedAddress {
   readonly receiver: Receiver;
   /** True if the owner has named the receiver, and this sender has no other address of that name and type. */
   readonly isNamed?: boolean;
+  /** Tells the address from other addresses on its server. A sender of release 0.9.0 publishes no checksums. */
+  readonly checksum?: number | undefined;
   /** The result of the receiver's `addressWarning`. */
   readonly warning?: string | undefined;
 }
 
-export interface SinkIdentity extends Pick<Sink, 'name' | 'isNamed'> {
+export interface SinkIdentity extends Pick<Sink, 'name' | 'isNamed' | 'checksum'> {
   readonly receiver: Pick<Receiver, 'type'>;
 }
 
@@ -53,14 +56,45 @@ export function sinkIdOf({ name, receiver, isNamed }: SinkIdentity): string {
   return isNamed === true ? `${receiverNameOf(name)}=${receiver.type}` : name;
 }
 
+/** Returns the id of one of several channels on a server. Unlike the name, this id is the same in any order of the addresses. */
+export function channelIdOf(sink: SinkIdentity): string {
+  return sink.isNamed === true || sink.checksum === undefined ? sinkIdOf(sink) : `${sink.checksum}@${serverOf(sink)}`;
+}
+
+/** Returns each id under which the senders may have counted for a receiver, since other channels come and go. */
+export function possibleIdsOf(sink: SinkIdentity): string[] {
+  return [...new Set([sinkIdOf(sink), channelIdOf(sink)])];
+}
+
+/**
+ * Returns the id under which new messages are counted. The channel's id applies only if its server has several channels, and
+ * all senders of that server know such ids. So a single channel keeps its debts when its address is corrected.
+ * @param all the receivers of all senders
+ */
+export function presentIdOf(sink: SinkIdentity, all: readonly SinkIdentity[]): string {
+  const channels = all.filter((other) => other.isNamed !== true && serverOf(other) === serverOf(sink));
+  const checksums = new Set(channels.map(({ checksum }) => checksum));
+  return checksums.size > 1 && !checksums.has(undefined) ? channelIdOf(sink) : sinkIdOf(sink);
+}
+
+/** Returns a name without the number that tells it from its namesakes on one sender. */
+function serverOf({ name }: Pick<Sink, 'name'>): string {
+  return name.replace(/ #\d+$/, '');
+}
+
 export function readSinks(text: string): Result<readonly Sink[]> {
   const sinks: Sink[] = [];
   for (const part of splitAddresses(text)) {
     const sink = readSink(part);
     if (!sink.ok) return { ok: false, reason: `item ${sinks.length + 1}: ${sink.reason}` };
     const { name } = sink.value;
-    const namesakes = sinks.filter((other) => other.name.replace(/ #\d+$/, '') === name).length;
-    sinks.push({ ...sink.value, name: namesakes === 0 ? name : `${name} #${namesakes + 1}` });
+    const namesakes = sinks.filter((other) => serverOf(other) === name);
+    const taken = namesakes.flatMap(({ checksum }) => checksum ?? []);
+    sinks.push({
+      ...sink.value,
+      name: namesakes.length === 0 ? name : `${name} #${namesakes.length + 1}`,
+      checksum: checksumOf(sink.value.url(), taken),
+    });
   }
   const ids = sinks.map(sinkIdOf);
   const isShared = (sink: Sink): boolean => ids.filter((id) => id === sinkIdOf(sink)).length > 1;

@@ -8,9 +8,10 @@
 import { createHash } from 'node:crypto';
 import type { NodeId, Now } from '@starling/gossip';
 import type { Receipt } from '../common/receipts-record.js';
+import { sinkIdOf, type SinkIdentity } from './addresses.js';
 import type { DeliveryQueue } from './delivery-queue.js';
 import type { Announcement, Restatement } from './notification-plan.js';
-import { ownNoteOf, receiptKeyOf, type Receipts } from './receipts.js';
+import { type OwedReceipt, ownNoteOf, receiptKeysOf, type Receipts } from './receipts.js';
 import type { SenderView } from './sender-view.js';
 import { turnMs, Turns } from './turns.js';
 
@@ -21,14 +22,14 @@ interface Debt {
 }
 
 /** Returns the present form of each message for which `owed` returns a receipt. */
-export type Restate = (owed: (key: string) => Receipt | undefined) => readonly Restatement[];
+export type Restate = (owed: OwedReceipt) => readonly Restatement[];
 
 export class Debts {
   /** The order of the senders that have this receiver. */
   readonly turns: Turns;
   /** What a sender claims while it delivers to this receiver. */
-  readonly claim: string;
-  readonly #sink: string;
+  claim: string;
+  readonly #sink: SinkIdentity;
   readonly #queue: DeliveryQueue;
   readonly #receipts: Receipts;
   readonly #debts = new WeakMap<Announcement, Debt>();
@@ -36,10 +37,9 @@ export class Debts {
   /** When another sender was last seen to deliver a message that this node had queued too. */
   #progressAtMs = Number.NEGATIVE_INFINITY;
 
-  /** @param sink the id of the receiver (`sinkIdOf`) */
-  constructor(self: NodeId, sink: string, queue: DeliveryQueue, receipts: Receipts) {
+  constructor(self: NodeId, sink: SinkIdentity, queue: DeliveryQueue, receipts: Receipts) {
     this.turns = new Turns(self);
-    this.claim = `to ${createHash('sha256').update(sink).digest('hex').slice(0, 8)}`;
+    this.claim = claimOf(sinkIdOf(sink));
     this.#sink = sink;
     this.#queue = queue;
     this.#receipts = receipts;
@@ -64,12 +64,17 @@ export class Debts {
 
   /** Continues a message that the previous run had begun. A `notifications.json` of 0.6.0 has no receipt for it. */
   resume(announcement: Announcement): void {
-    const receipt = this.#receiptFor(announcement) ?? this.#receipts.owe(this.#sink, announcement);
+    const receipt =
+      this.#receiptFor(announcement) ?? this.#receipts.owe(this.#sink, sinkIdOf(this.#sink), announcement);
     if (receipt !== null) this.addOwn(announcement, receipt);
   }
 
-  /** @param holders the other senders that take turns, and have this receiver */
-  updateTurns(holders: readonly NodeId[], { claims, stallMsOf }: SenderView, nowMs: number): void {
+  /**
+   * @param id the present id of the receiver
+   * @param holders the other senders that take turns, and have this receiver
+   */
+  updateTurns(id: string, holders: readonly NodeId[], { claims, stallMsOf }: SenderView, nowMs: number): void {
+    this.claim = claimOf(id);
     this.turns.update(holders, claims, nowMs);
     this.#turnDelayMs = this.turns.delayMs(this.claim, stallMsOf);
   }
@@ -96,7 +101,10 @@ export class Debts {
   ): void {
     const isStale = (announcement: Announcement): boolean => {
       const receipt = this.#debts.get(announcement)?.receipt;
-      return isOutdated(announcement) || (receipt === undefined ? isSent(announcement) : this.#isSettled(receipt));
+      return (
+        isOutdated(announcement) ||
+        (receipt === undefined ? isSent(announcement) : this.#isSettled(announcement, receipt))
+      );
     };
     const copy = ({ announcement, receipt }: Restatement): void => {
       this.#debts.set(announcement, { receipt, copiedAtMs: monotonicMs });
@@ -106,9 +114,9 @@ export class Debts {
     const stale = queued.filter(isStale);
     if (stale.some((announcement) => this.has(announcement))) this.#progressAtMs = monotonicMs;
     const inUse = new Set(
-      queued.filter((one) => !isStale(one)).map(({ finding }) => receiptKeyOf(finding, this.#sink)),
+      queued.filter((one) => !isStale(one)).flatMap(({ finding }) => receiptKeysOf(finding, this.#sink)),
     );
-    const restated = restate((key) => (inUse.has(key) ? undefined : this.#receipts.owed(key)));
+    const restated = restate((keys) => (keys.some((key) => inUse.has(key)) ? undefined : this.#receipts.owed(keys)));
     for (const restatement of restated) copy(restatement);
     // This node may no longer follow the problem, as after a restart. Its own form of the message then serves.
     const restatedKeys = new Set(restated.map(({ receipt }) => receipt.key));
@@ -126,16 +134,20 @@ export class Debts {
   }
 
   /** Returns true if the message was delivered or replaced. A receipt that has been forgotten proves neither. */
-  #isSettled({ key, serial }: Receipt): boolean {
-    const known = this.#receipts.get(key);
+  #isSettled({ finding }: Announcement, { serial }: Receipt): boolean {
+    const known = this.#receipts.get(receiptKeysOf(finding, this.#sink));
     return known !== undefined && (known.serial > serial || (known.serial === serial && known.isTaken));
   }
 
   /** Returns the receipt of an owed message that says the same as the given message. */
   #receiptFor(announcement: Announcement): Receipt | undefined {
     const { finding, status, occurrence } = announcement;
-    const receipt = this.#receipts.owed(receiptKeyOf(finding, this.#sink));
+    const receipt = this.#receipts.owed(receiptKeysOf(finding, this.#sink));
     const isSame = receipt?.status === status && receipt.occurrence === occurrence;
     return isSame && receipt.note === ownNoteOf(announcement) ? receipt : undefined;
   }
+}
+
+function claimOf(id: string): string {
+  return `to ${createHash('sha256').update(id).digest('hex').slice(0, 8)}`;
 }

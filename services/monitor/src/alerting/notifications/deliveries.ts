@@ -4,10 +4,10 @@ import { BoundedMap, type NodeId, toHex } from '@starling/gossip';
 import type { FinderView } from '../../core/findings/finder.js';
 import type { Notified } from '../../records/notification-records.js';
 import type { ReceiptsRecord } from '../common/receipts-record.js';
-import { receiverNameOf, sinkIdOf } from './addresses.js';
+import { channelIdOf, receiverNameOf } from './addresses.js';
 import { alertCounters } from './problem-news.js';
-import { lacksAlert, receiptKeyOf, Receipts } from './receipts.js';
-import { accepts, addresseeOf } from './recipients.js';
+import { lacksAlert, receiptKeysOf, Receipts } from './receipts.js';
+import { accepts, type Addressee, addresseesOf } from './recipients.js';
 import { keyOf, leftOutKeyOf, maxProblems } from './told-counts.js';
 
 /** Maximum number of notification destinations that are listed on one finding. */
@@ -23,7 +23,7 @@ export class Deliveries {
   readonly #receiversOf: (sender: NodeId) => readonly string[];
   readonly #receipts = new Receipts();
   /** The destinations of all senders that publish receipts. The most recently published destination comes last. */
-  #sinks: readonly { readonly id: string; readonly name: string }[] = [];
+  #sinks: readonly Addressee[] = [];
 
   constructor(receiversOf: (sender: NodeId) => readonly string[]) {
     this.#receiversOf = receiversOf;
@@ -37,11 +37,12 @@ export class Deliveries {
     }
   }
 
-  onReceipts({ sinks, receipts }: ReceiptsRecord): void {
-    const published = sinks.map((sink) => ({ id: sinkIdOf(addresseeOf(sink)), name: sink.name }));
-    const others = this.#sinks.filter((known) => !published.some(({ id }) => id === known.id));
+  onReceipts(record: ReceiptsRecord): void {
+    const published = addresseesOf(record);
+    const ids = new Set(published.map(channelIdOf));
+    const others = this.#sinks.filter((known) => !ids.has(channelIdOf(known)));
     this.#sinks = [...others, ...published].slice(-maxKnownSinks);
-    this.#receipts.learn(receipts);
+    this.#receipts.learn(record.receipts);
   }
 
   /** Returns true if the last notification about the finding said "firing". */
@@ -86,7 +87,7 @@ export class Deliveries {
     const results = [...findings].flatMap((finding) => {
       const occurrence = Math.ceil((this.#newest.get(keyOf(finding))?.count ?? 0) / 2);
       return this.#sinks.flatMap((sink) => {
-        const receipt = this.#receipts.get(receiptKeyOf(finding, sink.id));
+        const receipt = this.#receipts.get(receiptKeysOf(finding, sink));
         const isPresent = receipt?.occurrence === occurrence && receipt.status === 'begun';
         return isPresent ? { sink, hasTaken: !lacksAlert(receipt, occurrence) } : [];
       });

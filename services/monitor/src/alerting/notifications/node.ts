@@ -28,6 +28,7 @@ import { senderFindings } from './findings.js';
 import { Heartbeat } from './heartbeat.js';
 import { Line } from './line.js';
 import { Notifier, type NotifierOptions } from './notifier.js';
+import { OrphanedAlerts } from './orphaned-alerts.js';
 import type { SinkStatus } from './outlets.js';
 import { type KnownPage, learnPageAddress, pageSettings } from './page-address.js';
 import { notificationsKind } from '../../records/notification-records.js';
@@ -81,6 +82,8 @@ type OwnNeeds = Needs<
   | 'noteLapse'
   | 'findings'
   | 'problems'
+  | 'loggedIncidents'
+  | 'handOver'
   | 'withSilences'
   | 'exceptions'
   | 'storage'
@@ -106,22 +109,27 @@ export const notificationsFeature: Provider<typeof settings, OwnNeeds, Offers> =
     const annotating = watchDeliveries(context);
     const page = await learnPageAddress(context);
     const rememberSenders = await startSenderMemory(context, notify.length > 0);
+    const orphans = await OrphanedAlerts.open(context, notify.length > 0);
+    const remember: NonNullable<RunningFeature['onEvent']> = (event, now) => {
+      rememberSenders(event, now);
+      orphans.onEvent(event);
+    };
     const behindCut = new BehindCut(context);
     const findings: Finder = (view) => {
       behindCut.update(view);
       return findSenderFaults(view);
     };
     if (notify.length > 0 || notifyHeartbeat !== null) {
-      const sender = await startSender(context, page, behindCut);
+      const sender = await startSender(context, page, behindCut, orphans);
       const onEvent: RunningFeature['onEvent'] = (event, now) => {
-        rememberSenders(event, now);
+        remember(event, now);
         sender.onEvent?.(event, now);
       };
       return { ...annotating, ...sender, findings, onEvent };
     }
     return {
       ...annotating,
-      onEvent: rememberSenders,
+      onEvent: remember,
       findings,
       handlers: {
         ...page.handlers,
@@ -148,7 +156,12 @@ function watchDeliveries({ network }: Context): RunningFeature & { readonly offe
   };
 }
 
-async function startSender(context: Context, page: KnownPage, behindCut: BehindCut): Promise<RunningFeature> {
+async function startSender(
+  context: Context,
+  page: KnownPage,
+  behindCut: BehindCut,
+  orphans: OrphanedAlerts,
+): Promise<RunningFeature> {
   const { self, clock, network, registry } = context;
   const { notify: sinks, notifyHeartbeat: heartbeatAddress } = context.settings;
   const client = context.openReceiverTransport(context);
@@ -171,6 +184,7 @@ async function startSender(context: Context, page: KnownPage, behindCut: BehindC
     send: (sink, message, messageContext) =>
       client.send(sink, sink.receiver.request(message, messageContext, sink.url())),
     lines,
+    orphans: () => orphans.current(),
     routes: () => context.policy()?.routes ?? [],
     stored: state.loaded ?? (state.wasDamaged === true ? recoverState(context.problems.interrupted()) : emptyState),
     store: (value) => {

@@ -7,10 +7,10 @@ import { type Finding, groupBy, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import { causeWaitMs } from '../../core/causes/grouping.js';
 import { type Problem, type Problems, rootOf } from '../../core/incidents/problem.js';
-import { isAbsence, isHarm, isLateness } from '../../core/findings/finding-kinds.js';
+import { isAbsence, isHarm, isLateness, isTransient } from '../../core/findings/finding-kinds.js';
 import { allExceptions, type ExceptionSwitch, holds } from '../../core/findings/exceptions.js';
 import type { Receipt } from '../common/receipts-record.js';
-import { receiverNameOf, sinkIdOf } from './addresses.js';
+import { receiverNameOf } from './addresses.js';
 import {
   absenceAwaitsLateNodes,
   lostPlaceAwaitsItsChecks,
@@ -22,6 +22,7 @@ import { type IncidentSummary, type MessageItem, readNote } from './message.js';
 import { MissedFaults } from './missed-faults.js';
 import { announcedHarmOf, type KnownProblem, maxLagMs, ProblemNews, replacedCausesOf } from './problem-news.js';
 import { followUps, type Reason } from './reason.js';
+import type { OwedReceipt } from './receipts.js';
 import type { Addressee } from './recipients.js';
 import type { Routing } from './routing.js';
 import { Spacing } from './spacing.js';
@@ -113,6 +114,8 @@ export class NotificationPlan {
   readonly #startedAtMs: number;
   /** What people know about each problem, by the key of its finding. */
   readonly #news = new Map<string, ProblemNews>();
+  /** The problems that this node has taken over from another sender. They have probably ended. */
+  readonly #adopted = new WeakSet<Problem>();
   /** When the next notification is due if nothing changes, on the monotonic clock. */
   nextDueMs = Number.POSITIVE_INFINITY;
 
@@ -134,7 +137,11 @@ export class NotificationPlan {
 
   /** Follows a problem that another sender has announced and this node has never seen, so that its end is sent. */
   adopt(known: KnownProblem, nowMs: number): void {
-    if (!this.follows(known.finding) && this.#counts.isTold(keyOf(known.finding))) this.#resume(known, nowMs);
+    const followed = this.#news.get(known.finding.key)?.problem;
+    // A new node lacks the results of a check for a moment. The end must name the outage, and not that moment.
+    const wasStandIn = followed?.state === 'ended' && isTransient(followed.worst) && !isTransient(known.finding);
+    if ((followed === undefined || wasStandIn) && this.#counts.isTold(keyOf(known.finding)))
+      this.#adopted.add(this.#resume(known, nowMs));
   }
 
   /** The problems that have been notified as firing, and not yet as resolved. */
@@ -169,11 +176,13 @@ export class NotificationPlan {
   }
 
   /** Returns the open incidents for a new destination, unless another sender has already sent them there. */
-  catchUp(sink: Addressee, routing: Routing, nowMs: number): Announcement[] {
+  catchUp(sink: Addressee, sinkId: string, routing: Routing, nowMs: number): Announcement[] {
     // A victim that the other destinations know by a message of its own gets no further message if it outlasts its cause.
     return [...this.#incidents(({ hasOwnMessage }) => hasOwnMessage)].flatMap((incident) => {
       const { cause, victims } = incident;
-      const told = [cause, ...victims].filter(({ isTold, problem }) => isTold && problem.state !== 'ended');
+      const isOpen = ({ problem, isRestored }: ProblemNews): boolean =>
+        problem.state !== 'ended' && !(isRestored ? this.#adopted.has(problem) : isTransient(problem.worst));
+      const told = [cause, ...victims].filter((news) => news.isTold && isOpen(news));
       const isSelected = routing
         .select(
           told.map(({ finding }) => finding),
@@ -182,7 +191,7 @@ export class NotificationPlan {
         .has(receiverNameOf(sink.name));
       return (isSelected ? told : []).flatMap((news): Announcement | [] => {
         const { occurrence } = news;
-        const key = addedKeyOf(news, sinkIdOf(sink));
+        const key = addedKeyOf(news, sinkId);
         if (this.#counts.isTold(key)) return [];
         // A pager opens an alert for a cause, so no sender may go on treating that cause as a mere victim.
         const asCause: KeyChange[] = news === cause ? [[keyOf(news.finding, 'affected'), 'even']] : [];
@@ -193,7 +202,7 @@ export class NotificationPlan {
   }
 
   /** Returns the messages that a destination is owed, as far as this node follows their problems. */
-  restate(sink: Addressee, owed: (key: string) => Receipt | undefined): Restatement[] {
+  restate(sink: Addressee, owed: OwedReceipt): Restatement[] {
     const due = new Map(
       [...this.#news.values()].flatMap((news) => news.debtTo(sink, owed).map((one) => [news, one] as const)),
     );
@@ -273,9 +282,10 @@ export class NotificationPlan {
     return waiting.filter(isDue).flatMap(({ incident }) => this.#announce(incident, senders.routing, nowMs));
   }
 
-  #resume(known: KnownProblem, nowMs: number): void {
+  #resume(known: KnownProblem, nowMs: number): Problem {
     const problem = this.#problems.resume(known, this.#news.get(known.causeKey ?? '')?.problem);
     this.#news.set(known.finding.key, new ProblemNews(problem, this.#counts, this.#exceptions, nowMs, known));
+    return problem;
   }
 
   #followMissed({ accepts, hasStalledSince }: Senders, nowMs: number): void {

@@ -59,7 +59,7 @@ export class SenderNetwork {
   readonly ownFindings = new Map<string, Finding[]>();
   readonly nodes = new Map<string, Partial<NodeStatus>>();
   readonly senders = new Map<string, Notifier>();
-  /** The fake notification services, by host name. */
+  /** The fake notification services, by host name. The host `server` has them all, by path. */
   readonly receivers = { chat: new FakeReceiver(), other: new FakeReceiver(), heartbeat: new FakeReceiver() };
   /** The receivers that a notifying node gets at its next start. */
   addresses: string;
@@ -143,9 +143,10 @@ export class SenderNetwork {
       log: { info: () => undefined, warn: () => undefined },
       sinks: sinks.ok ? sinks.value : [],
       heartbeat: new Heartbeat(id, () => this.#request(id, this.receivers.heartbeat), this.nowMs),
+      orphans: () => ({ counts: {}, problems: [] }),
       pageUrl: null,
       routes: () => this.routes,
-      send: (sink, message) => this.#request(id, this.receivers[sink.url().host as 'chat'], message),
+      send: (sink, message) => this.#request(id, this.#receiverAt(sink.url()), message),
       stored: file === undefined ? emptyState : parseState(notificationState, file),
       store: (state) => void this.files.set(id, JSON.stringify(state)),
     });
@@ -182,6 +183,10 @@ export class SenderNetwork {
       if (this.nowMs % 1_000 === 0) for (const [id, notifier] of this.senders) this.#sample(id, notifier);
       await new Promise((resolve) => setImmediate(resolve));
     }
+  }
+
+  #receiverAt({ host, pathname }: URL): FakeReceiver {
+    return this.receivers[(host === 'server' ? pathname.slice(1) : host) as 'chat'];
   }
 
   #sample(id: string, notifier: Notifier): void {

@@ -8,7 +8,7 @@ import type { KnownNetwork, OwnNode } from '@starling/telemetry/feature/feature'
 import { kindOf } from '../../core/findings/finding-kinds.js';
 import type { FindingResults, Needs } from '../../core/feature/needs.js';
 import { majorityClockOf } from '@starling/telemetry/replicated/member-entries';
-import { receiverNameOf, type Sink, sinkIdOf } from './addresses.js';
+import { receiverNameOf, type Sink } from './addresses.js';
 import { LostSenders, mayBeOfBrokenLine } from './broken-line.js';
 import { type Delivery, DeliveryError, type QueuedItem, queueLimits } from './delivery-queue.js';
 import type { Heartbeat } from './heartbeat.js';
@@ -16,8 +16,9 @@ import { linesOf, type Notification, type MessageContext } from './message.js';
 import { type Announcement, NotificationPlan, notificationTimes } from './notification-plan.js';
 import { notificationsKind, receiversKind, senderKind, type SenderState } from '../../records/notification-records.js';
 import { receiptsKind } from '../common/receipts-record.js';
+import type { Orphans } from './orphaned-alerts.js';
 import { type Outlet, type OutletOptions, Outlets, type SinkStatus } from './outlets.js';
-import { ownAbsence, testMessage } from './own-findings.js';
+import { ownAbsenceIn, testMessage } from './own-findings.js';
 import { receiptKeyOf } from './receipts.js';
 import { accepts, isFor } from './recipients.js';
 import { Reminders } from './reminders.js';
@@ -39,6 +40,7 @@ export interface NotifierOptions extends OutletOptions, Needs<'publish' | 'guard
   readonly network: Pick<KnownNetwork, 'asOf' | 'statuses' | 'record' | 'onRecord'>;
   readonly log: Pick<FeatureContext['log'], 'info' | 'warn'>;
   readonly routes: () => readonly Route[];
+  readonly orphans: () => Orphans;
   readonly heartbeat: Heartbeat | null;
   readonly pageUrl: string | null;
   /**
@@ -182,12 +184,7 @@ export class Notifier {
     // Send nothing while this node's knowledge of the network is incomplete: it may not know what other nodes have
     // already sent.
     if (this.#outlets.all.length > 0 && !isStale && network.asOf().catchingUpSince === undefined) {
-      // The sender that has reported this node as missing may be gone itself, and only that sender knew the finding.
-      if (view.senders.size > 0 && view.otherSenders.length === 0)
-        this.#plan.adopt({ finding: ownAbsence(self) }, this.#nowMs);
-      const hasLeft = (node: NodeId): boolean => view.nodeOf(node)?.stopReason === 'retired';
-      for (const ended of this.#outlets.owedEnds.unsent(this.#options.clock.now().wallMs, hasLeft))
-        this.#plan.adopt(ended, this.#nowMs);
+      this.#adoptProblems(view);
       this.#enqueue(view);
       this.#remind();
       for (const outlet of this.#outlets.all) this.#sendNext(outlet);
@@ -241,6 +238,17 @@ export class Notifier {
   get #hasNoLine(): boolean {
     const tried = this.#outlets.all.filter(({ queue }) => !queue.isEmpty);
     return tried.length > 0 && tried.every(({ queue }) => queue.lastError !== null);
+  }
+
+  /** Follows the problems that other senders have announced, and cannot end. */
+  #adoptProblems(view: SenderView): void {
+    const { self, clock, stored, orphans } = this.#options;
+    const { counts, problems } = orphans();
+    this.#counts.onDelivered(counts, this.#nowMs);
+    // The lost sender may have had other receivers than this sender.
+    if (Object.keys(counts).length > 0 && Object.keys(stored.queues).length === 0) this.#newOutlets = this.#outlets.all;
+    const unsentEnds = this.#outlets.owedEnds.unsent(clock.now().wallMs, view);
+    for (const known of [...ownAbsenceIn(view, self), ...unsentEnds, ...problems]) this.#plan.adopt(known, this.#nowMs);
   }
 
   /** Drops what the broken line has caused. A problem that still lasts is then announced afresh. */
@@ -313,7 +321,7 @@ export class Notifier {
           .restate(sink, owed)
           .map(({ announcement, receipt }) => ({ announcement: this.#withExplainedEnd(announcement), receipt })),
         ...this.#outlets.owedEnds
-          .restate(sinkIdOf(sink), owed)
+          .restate(sink, owed)
           .filter(({ announcement }) => !this.#plan.follows(announcement.finding)),
       ],
       this.#options.clock.now(),
@@ -323,13 +331,13 @@ export class Notifier {
   /** Gives a destination that was added or corrected the incidents that the other destinations already know. */
   #tellNewOutlets(routing: Routing): void {
     for (const { sink, queue } of this.#newOutlets)
-      for (const announcement of this.#plan.catchUp(sink, routing, this.#nowMs)) {
+      for (const announcement of this.#plan.catchUp(sink, this.#outlets.idOf(sink), routing, this.#nowMs)) {
         // An acknowledgement opens no alert, so it does not make up for the first message.
         const isSameAlert = ({ announcement: { finding, note } }: QueuedItem): boolean =>
           finding.key === announcement.finding.key && note !== 'acknowledged';
         if (!isFor(sink, announcement) || queue.items.some(isSameAlert)) continue;
         // Another sender may have had the destination all along.
-        const receipt = this.#outlets.receipts.get(receiptKeyOf(announcement.finding, sinkIdOf(sink)));
+        const receipt = this.#outlets.receipts.get([receiptKeyOf(announcement.finding, this.#outlets.idOf(sink))]);
         if (receipt?.isTaken === true && receipt.occurrence === announcement.occurrence) continue;
         queue.add(announcement, this.#options.clock.now().wallMs);
         this.#queuedAtMs.set(announcement, this.#nowMs);

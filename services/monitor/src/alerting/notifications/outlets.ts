@@ -2,14 +2,14 @@
 import type { NodeId, Now } from '@starling/gossip';
 import type { KnownNetwork } from '@starling/telemetry/feature/feature';
 import { receiptLimits, receiptsKind, type ReceiptsRecord } from '../common/receipts-record.js';
-import { receiverNameOf, type Sink, sinkIdOf } from './addresses.js';
+import { channelIdOf, possibleIdsOf, presentIdOf, receiverNameOf, type Sink } from './addresses.js';
 import { Debts } from './debts.js';
 import { asMissed, DeliveryQueue } from './delivery-queue.js';
 import type { Line } from './line.js';
 import type { Announcement } from './notification-plan.js';
 import { OwedEnds } from './owed-ends.js';
-import { lacksAlert, receiptKeyOf, Receipts } from './receipts.js';
-import { type Addressee, addresseeOf, isFor } from './recipients.js';
+import { lacksAlert, receiptKeysOf, Receipts } from './receipts.js';
+import { type Addressee, addresseesOf, isFor } from './recipients.js';
 import type { SenderView } from './sender-view.js';
 import { maxStoredProblems, type StoredState } from './stored-state.js';
 import { addedKeyOf, keyOf, leftOutKeyOf, type ToldCounts } from './told-counts.js';
@@ -66,7 +66,7 @@ export class Outlets {
         sink.receiver,
         items.map(({ item }) => item),
       );
-      const debts = new Debts(self.id, sinkIdOf(sink), queue, this.receipts);
+      const debts = new Debts(self.id, sink, queue, this.receipts);
       for (const { item, isUndelivered } of items) {
         if (isUndelivered) counts.onQueued(item.announcement.counts, nowMs);
         else debts.resume(item.announcement);
@@ -87,7 +87,8 @@ export class Outlets {
       for (const { announcement } of queue.lastError === null ? [] : queue.items)
         if (announcement.status === 'ended') this.owedEnds.add(announcement);
     this.#forgetTakenEnds();
-    return { sinks, receipts: this.receipts.newest, endedProblems: this.owedEnds.newest };
+    const checksums = this.all.map(({ sink }) => sink.checksum ?? 0);
+    return { sinks, receipts: this.receipts.newest, endedProblems: this.owedEnds.newest, checksums };
   }
 
   /** Merges the record of a sender. */
@@ -98,22 +99,31 @@ export class Outlets {
 
   /** The names by which the routes address the destinations of all senders. */
   get receiverNames(): string[] {
-    return [...this.all.map(({ sink }) => sink), ...this.#foreignSinks].map(({ name }) => receiverNameOf(name));
+    return this.#allSinks.map(({ name }) => receiverNameOf(name));
+  }
+
+  /** Returns the id under which the senders now count the messages to a destination. */
+  idOf(sink: Addressee): string {
+    return presentIdOf(sink, this.#allSinks);
   }
 
   /** Learns which destinations the other senders have. */
   update(view: SenderView, network: Pick<KnownNetwork, 'record'>, nowMs: number): void {
-    const sinksOf = (sender: NodeId): Addressee[] => network.record(receiptsKind, sender)?.sinks.map(addresseeOf) ?? [];
-    const idOf = (sink: Addressee): string => sinkIdOf(sink).slice(0, receiptLimits.maxSinkNameBytes);
-    const addressOf = (sink: Addressee): string =>
-      `${idOf(sink)} ${sink.name.slice(0, receiptLimits.maxSinkNameBytes)}`;
+    const sinksOf = (sender: NodeId): Addressee[] => {
+      const record = network.record(receiptsKind, sender);
+      return record === undefined ? [] : addresseesOf(record);
+    };
+    const asPublished = (text: string): string => text.slice(0, receiptLimits.maxSinkNameBytes);
+    const addressOf = (sink: Addressee): string => `${asPublished(channelIdOf(sink))} ${asPublished(sink.name)}`;
     const foreign = new Map([...view.senders].flatMap(sinksOf).map((sink) => [addressOf(sink), sink]));
-    for (const { sink, debts } of this.all) {
-      foreign.delete(addressOf(sink));
-      const holders = view.otherSenders.filter((sender) => sinksOf(sender).some((other) => idOf(other) === idOf(sink)));
-      debts.updateTurns(holders, view, nowMs);
-    }
+    for (const { sink } of this.all) foreign.delete(addressOf(sink));
     this.#foreignSinks = [...foreign.values()];
+    for (const { sink, debts } of this.all) {
+      const id = this.idOf(sink);
+      const isSame = (other: Addressee): boolean => possibleIdsOf(other).map(asPublished).includes(asPublished(id));
+      const holders = view.otherSenders.filter((sender) => sinksOf(sender).some(isSame));
+      debts.updateTurns(id, holders, view, nowMs);
+    }
     this.#forgetTakenEnds();
   }
 
@@ -137,13 +147,15 @@ export class Outlets {
   onDelivered(announcement: Announcement, taker: Outlet | null, { monotonicMs, wallMs }: Now): void {
     if (taker?.debts.has(announcement) !== true && !this.#counts.isDelivered(announcement.counts)) {
       // An open incident that a new destination gets is no news for any other destination.
-      const isCatchUp = taker !== null && addedKeyOf(announcement, sinkIdOf(taker.sink)) in announcement.counts;
+      const isCatchUp =
+        taker !== null && possibleIdsOf(taker.sink).some((id) => addedKeyOf(announcement, id) in announcement.counts);
       const owedIds = new Set<string>();
-      for (const sink of isCatchUp ? [taker.sink] : [...this.all.map((one) => one.sink), ...this.#foreignSinks]) {
+      for (const sink of isCatchUp ? [taker.sink] : this.#allSinks) {
+        const id = this.idOf(sink);
         const item = this.#asSeenBy(sink, announcement);
-        if (!isFor(sink, item) || owedIds.has(sinkIdOf(sink))) continue;
-        owedIds.add(sinkIdOf(sink));
-        const receipt = this.receipts.owe(sinkIdOf(sink), item);
+        if (!isFor(sink, item) || owedIds.has(id)) continue;
+        owedIds.add(id);
+        const receipt = this.receipts.owe(sink, id, item);
         if (receipt !== null) this.all.find((one) => one.sink === sink)?.debts.addOwn(announcement, receipt);
       }
       if (announcement.status === 'ended') this.owedEnds.add(announcement);
@@ -167,9 +179,12 @@ export class Outlets {
     );
   }
 
+  get #allSinks(): Addressee[] {
+    return [...this.all.map(({ sink }) => sink), ...this.#foreignSinks];
+  }
+
   #forgetTakenEnds(): void {
-    const ids = [...this.all.map(({ sink }) => sink), ...this.#foreignSinks].map(sinkIdOf);
-    this.owedEnds.keepOwed(ids, this.receipts);
+    this.owedEnds.keepOwed(this.#allSinks, this.receipts);
   }
 
   /** For a destination that has not got the alert, an update becomes the alert, and an end becomes "began and ended". */
@@ -181,7 +196,7 @@ export class Outlets {
     }
     const isMissed =
       this.#counts.deliveredCount(keyOf(finding)) < 2 * occurrence - 1 ||
-      lacksAlert(this.receipts.get(receiptKeyOf(finding, sinkIdOf(sink))), occurrence);
+      lacksAlert(this.receipts.get(receiptKeysOf(finding, sink)), occurrence);
     return isMissed ? asMissed(announcement) : announcement;
   }
 }

@@ -13,10 +13,12 @@ import type { Finding } from '@starling/contract';
 import { completeFinding } from '../../core/findings/finder.js';
 import type { ProblemEnd } from '../../core/incidents/problem.js';
 import { type WithdrawalReason, withdrawalTexts } from '../../core/rules/withdrawals.js';
-import { type EndedProblem, type Receipt, receiptLimits } from '../common/receipts-record.js';
+import { type EndedProblem, receiptLimits } from '../common/receipts-record.js';
+import type { SinkIdentity } from './addresses.js';
 import { type MessageItem, readNote } from './message.js';
 import type { Restatement } from './notification-plan.js';
-import { ownNoteOf, receiptKeyOf, type Receipts } from './receipts.js';
+import { type OwedReceipt, ownNoteOf, receiptKeysOf, type Receipts } from './receipts.js';
+import type { SenderView } from './sender-view.js';
 import { keyOf, type ToldCounts } from './told-counts.js';
 
 interface End extends Pick<EndedProblem, 'occurrence' | 'note'> {
@@ -56,10 +58,8 @@ export class OwedEnds {
   }
 
   /** Returns the problems whose end no sender has delivered to any destination. */
-  unsent(
-    wallMs: number,
-    hasLeft: (node: string) => boolean,
-  ): { readonly finding: Finding; readonly end: ProblemEnd }[] {
+  unsent(wallMs: number, { nodeOf }: SenderView): { readonly finding: Finding; readonly end: ProblemEnd }[] {
+    const hasLeft = (node: string): boolean => nodeOf(node)?.stopReason === 'retired';
     return [...this.#ends.values()].flatMap((described) => {
       const note = described.note === openNote && hasLeft(described.finding.node) ? 'removed' : described.note;
       const outcome = this.#isUnsent(described) ? outcomeOf(note) : undefined;
@@ -68,17 +68,17 @@ export class OwedEnds {
   }
 
   /** Forgets each problem whose end none of the given destinations is owed. */
-  keepOwed(sinks: readonly string[], receipts: Receipts): void {
+  keepOwed(sinks: readonly SinkIdentity[], receipts: Receipts): void {
     for (const [key, end] of this.#ends) {
-      const isOwed = sinks.some((sink) => receipts.owed(receiptKeyOf(end.finding, sink))?.status === 'ended');
+      const isOwed = sinks.some((sink) => receipts.owed(receiptKeysOf(end.finding, sink))?.status === 'ended');
       if (!isOwed && !this.#isUnsent(end)) this.#ends.delete(key);
     }
   }
 
   /** Returns the ends that a destination is owed. */
-  restate(sink: string, owed: (key: string) => Receipt | undefined): Restatement[] {
+  restate(sink: SinkIdentity, owed: OwedReceipt): Restatement[] {
     return [...this.#ends.values()].flatMap(({ finding }): Restatement | [] => {
-      const receipt = owed(receiptKeyOf(finding, sink));
+      const receipt = owed(receiptKeysOf(finding, sink));
       if (receipt?.status !== 'ended') return [];
       const { status, note, occurrence } = receipt;
       return { announcement: { finding, status, note: readNote(note), occurrence, counts: {} }, receipt };

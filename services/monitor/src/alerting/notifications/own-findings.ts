@@ -4,8 +4,15 @@ import type { NodeId } from '@starling/gossip';
 import type { OwnNode } from '@starling/telemetry/feature/feature';
 import { completeFinding } from '../../core/findings/finder.js';
 import type { Notification } from './message.js';
+import type { KnownProblem } from './problem-news.js';
+import type { SenderView } from './sender-view.js';
 
-export function ownAbsence({ id, name }: Pick<OwnNode, 'id' | 'name'>): Finding {
+/** The sender that has reported this node as missing may be gone itself, and only that sender knew the finding. */
+export function ownAbsenceIn(view: SenderView, self: Pick<OwnNode, 'id' | 'name'>): KnownProblem[] {
+  return view.senders.size > 0 && view.otherSenders.length === 0 ? [{ finding: ownAbsence(self) }] : [];
+}
+
+function ownAbsence({ id, name }: Pick<OwnNode, 'id' | 'name'>): Finding {
   return completeFinding(
     {
       subject: id,

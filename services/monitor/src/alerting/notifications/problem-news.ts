@@ -8,12 +8,13 @@ import { type Problem, rootOf, type SavedProblem } from '../../core/incidents/pr
 import { isHarm, isOutage, kindOf } from '../../core/findings/finding-kinds.js';
 import { type ExceptionSwitch, holds } from '../../core/findings/exceptions.js';
 import { type Receipt, receiptCounterOf } from '../common/receipts-record.js';
-import { sinkIdOf } from './addresses.js';
+import { possibleIdsOf } from './addresses.js';
 import { confirmationIsNotWorse, guessedVictimIsNews, movedHarmIsNews, predictedHarmIsNoNews } from './exceptions.js';
 import { Flapping } from './flapping.js';
 import { isUntold } from './missed-faults.js';
 import type { Present, Reason, Recipient, Told } from './reason.js';
 import { changesOf, followUps, isEnd, isUpdate, newsOf, reasonToSend } from './reason.js';
+import type { OwedReceipt } from './receipts.js';
 import type { Addressee } from './recipients.js';
 import type { Routing } from './routing.js';
 import { Spacing } from './spacing.js';
@@ -203,8 +204,8 @@ export class ProblemNews {
   }
 
   /** Returns the receipt of a message that a destination is owed, if this node's knowledge agrees with that message. */
-  debtTo(sink: Addressee, owed: (key: string) => Receipt | undefined): Receipt[] {
-    const receipt = owed(this.#keyOf(receiptCounterOf(sinkIdOf(sink))));
+  debtTo(sink: Addressee, owed: OwedReceipt): Receipt[] {
+    const receipt = owed(possibleIdsOf(sink).map((id) => this.#keyOf(receiptCounterOf(id))));
     if (receipt === undefined || receipt.occurrence !== this.occurrence) return [];
     const { status, note } = receipt;
     if (status === 'ended')

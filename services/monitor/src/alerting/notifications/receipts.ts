@@ -6,6 +6,7 @@
 import { type Finding, maxTimeMs } from '@starling/contract';
 import { BoundedMap } from '@starling/gossip';
 import { type Receipt, receiptCounterOf, receiptLimits } from '../common/receipts-record.js';
+import { possibleIdsOf, type SinkIdentity } from './addresses.js';
 import { isFirstNews, isFollowUp } from './delivery-queue.js';
 import type { MessageItem } from './message.js';
 import { keyOf, maxProblems } from './told-counts.js';
@@ -19,6 +20,14 @@ const serialStep = 64;
 export function receiptKeyOf(finding: Finding, sink: string): string {
   return keyOf(finding, receiptCounterOf(sink));
 }
+
+/** Returns the keys under which the receipts of one problem and one receiver may stand. */
+export function receiptKeysOf(finding: Finding, sink: SinkIdentity): string[] {
+  return possibleIdsOf(sink).map((id) => receiptKeyOf(finding, id));
+}
+
+/** Returns the receipt for the keys of one problem and one receiver, if its message is still owed. */
+export type OwedReceipt = (keys: readonly string[]) => Receipt | undefined;
 
 /** Returns true if the receiver has got no message about this occurrence of the problem, and should have. */
 export function lacksAlert(receipt: Receipt | undefined, occurrence: number | undefined): boolean {
@@ -42,13 +51,17 @@ export class Receipts {
     return [...this.#byKey.values()].slice(-receiptLimits.maxReceipts);
   }
 
-  get(key: string): Receipt | undefined {
-    return this.#byKey.get(key);
+  /** Returns the receipt of the latest message under any of the keys. */
+  get(keys: readonly string[]): Receipt | undefined {
+    return keys
+      .flatMap((key) => this.#byKey.get(key) ?? [])
+      .sort(compareReceipts)
+      .at(-1);
   }
 
   /** Returns the receipt only if its message is still owed. */
-  owed(key: string): Receipt | undefined {
-    const receipt = this.#byKey.get(key);
+  owed(keys: readonly string[]): Receipt | undefined {
+    const receipt = this.get(keys);
     return receipt?.isTaken === false ? receipt : undefined;
   }
 
@@ -66,8 +79,8 @@ export class Receipts {
    * Records that a receiver has just taken a message.
    * @param settled the receipt of the message; undefined if another sender has overtaken the message on its way
    */
-  onTaken(sink: string, { finding, status }: MessageItem, settled: Receipt | undefined, wallMs: number): void {
-    const known = this.get(receiptKeyOf(finding, sink));
+  onTaken(sink: SinkIdentity, { finding, status }: MessageItem, settled: Receipt | undefined, wallMs: number): void {
+    const known = this.get(receiptKeysOf(finding, sink));
     const receipt = settled === undefined ? known : { ...settled, isTaken: true };
     const heardAtMs = Math.min(maxTimeMs, Math.max(Math.floor(wallMs), (known?.heardAtMs ?? 0) + 1));
     if (receipt !== undefined) this.learn([{ ...receipt, heardAtMs, isOpen: status === 'begun' }]);
@@ -76,31 +89,38 @@ export class Receipts {
   /**
    * Records that a receiver is owed a message, in place of any earlier message about the problem. Returns null for a
    * reminder or an acknowledgement that would replace news.
+   * @param id the present id of the receiver
    */
-  owe(sink: string, item: MessageItem): Receipt | null {
+  owe(sink: SinkIdentity, id: string, item: MessageItem): Receipt | null {
     const { finding, status, occurrence = 0 } = item;
-    const key = receiptKeyOf(finding, sink);
-    const owed = this.owed(key);
+    const keys = receiptKeysOf(finding, sink);
+    const owed = this.owed(keys);
     if (owed?.occurrence === occurrence && isFollowUp(item) && isFirstNews(owed)) return null;
-    const { serial: lastSerial = 0, heardAtMs = 0, isOpen = false } = this.get(key) ?? {};
+    const { serial: lastSerial = 0, heardAtMs = 0, isOpen = false } = this.get(keys) ?? {};
     const serial = Math.max(serialStep * (2 * occurrence - Number(status === 'begun')), lastSerial + 1);
     const isUpdate =
       status === 'ended' ? item.note !== 'missed' : item.isUpdate === true && !lacksAlert(owed, occurrence);
     const note = ownNoteOf(item);
+    const key = receiptKeyOf(finding, id);
     const receipt = { key, serial, occurrence, status, note, isUpdate, isTaken: false, heardAtMs, isOpen };
     this.learn([receipt]);
     return receipt;
   }
 }
 
+/** The receipt with the higher serial number is the later receipt, and of two equal numbers the receipt that is taken. */
+function compareReceipts(a: Receipt, b: Receipt): number {
+  return a.serial - b.serial || Number(a.isTaken) - Number(b.isTaken);
+}
+
 /**
- * The higher serial number wins, and of two equal numbers the receipt that is taken. Returns `known` if nothing changes.
+ * The later receipt wins. Returns `known` if nothing changes.
  *
  * During a partition, one sender can deliver an old alert after another sender has delivered the end, or the reverse. The
  * receiver then believes the older message, so the newer message is owed again.
  */
 function merge(known: Receipt, other: Receipt): Receipt {
-  const newest = (other.serial - known.serial || +other.isTaken - +known.isTaken) > 0 ? other : known;
+  const newest = compareReceipts(other, known) > 0 ? other : known;
   const heard = (other.heardAtMs - known.heardAtMs || +other.isOpen - +known.isOpen) > 0 ? other : known;
   if (newest === known && heard === known) return known;
   const { heardAtMs, isOpen } = heard;

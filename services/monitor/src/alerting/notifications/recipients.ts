@@ -1,7 +1,7 @@
 /** Decides which destination gets which announcement. */
 import type { Finding } from '@starling/contract';
 import { kindOf } from '../../core/findings/finding-kinds.js';
-import type { PublishedSink } from '../common/receipts-record.js';
+import type { ReceiptsRecord } from '../common/receipts-record.js';
 import { receiverNameOf, receivers, type SinkIdentity } from './addresses.js';
 import { failureRule } from './broken-line.js';
 import { isVictim, type MessageItem } from './message.js';
@@ -12,8 +12,13 @@ export interface Addressee extends SinkIdentity {
   readonly receiver: Pick<Receiver, 'type' | 'getsEveryFinding' | 'hasOneProblem'>;
 }
 
-export function addresseeOf({ name, type, isNamed }: PublishedSink): Addressee {
-  return { name, isNamed, receiver: receivers.find((receiver) => receiver.type === type) ?? { type } };
+export function addresseesOf({ sinks, checksums }: ReceiptsRecord): Addressee[] {
+  return sinks.map(({ name, type, isNamed }, i) => ({
+    name,
+    isNamed,
+    checksum: checksums[i],
+    receiver: receivers.find((receiver) => receiver.type === type) ?? { type },
+  }));
 }
 
 /**

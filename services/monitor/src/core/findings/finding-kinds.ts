@@ -43,3 +43,8 @@ export function isAbsence({ cause }: Pick<Finding, 'cause'>): boolean {
 export function isLateness(finding: Pick<Finding, 'cause'>): boolean {
   return isAbsence(finding) && kindOf(finding.cause).isTransient === true;
 }
+
+/** Returns true for a brief and harmless finding, such as a check that lacks its results. */
+export function isTransient({ cause }: Pick<Finding, 'cause'>): boolean {
+  return kindOf(cause).isTransient === true;
+}

@@ -93,7 +93,9 @@ function isConfirmed(told: LoggedIncident, claims: Claims, peers: readonly PeerL
 
 /** An acknowledgement needs two peers, as an entry does. A single peer suffices if all other peers were away at that time. */
 function confirmedAcknowledgementsOf(claims: Claims, peers: readonly PeerLog[]): Acknowledgement[] {
-  const all = [...claims].flatMap(([peer, { acknowledgements = [] }]) => acknowledgements.map((item) => ({ peer, item })));
+  const all = [...claims].flatMap(([peer, { acknowledgements = [] }]) =>
+    acknowledgements.map((item) => ({ peer, item })),
+  );
   return [...groupBy(all, ({ item }) => idOf(item)).values()].flatMap((alike) => {
     const tellers = new Set(alike.map(({ peer }) => peer));
     const { item } = alike.find((one) => one.item.withdrawn !== undefined) ?? alike[0];

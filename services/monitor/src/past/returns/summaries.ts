@@ -211,7 +211,14 @@ function isTime(text: string): boolean {
   return new Date(text).toJSON() === text;
 }
 
-function printableAcknowledgementOf({ by, comment, time, person, signedBy, withdrawn }: Acknowledgement): Acknowledgement {
+function printableAcknowledgementOf({
+  by,
+  comment,
+  time,
+  person,
+  signedBy,
+  withdrawn,
+}: Acknowledgement): Acknowledgement {
   return {
     by: printable(by),
     comment: printable(comment),

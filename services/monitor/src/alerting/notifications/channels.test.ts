@@ -1,0 +1,93 @@
+import { describe, expect, it } from 'vitest';
+import { findingOf } from '../../../../../test/support/findings.js';
+import { receiptsKind } from '../common/receipts-record.js';
+import { readSinks } from './addresses.js';
+import { SenderNetwork } from './notifier.fixture.js';
+
+const first = 'slack:http://server/chat';
+const second = 'slack:http://server/other';
+const wholeStory = ['begun a disk', 'ended a disk'];
+
+async function start(network: SenderNetwork, ...addresses: string[]): Promise<SenderNetwork> {
+  for (const [i, own] of addresses.entries()) {
+    network.addresses = own;
+    network.start(`sender-${i}`);
+  }
+  await network.run(18);
+  return network;
+}
+
+async function pass(network: SenderNetwork, isFaulty: boolean): Promise<string[][]> {
+  network.findings = isFaulty ? [findingOf('a', 'disk')] : [];
+  await network.run(60);
+  return [network.told, network.receivers.other.told];
+}
+
+describe('two channels on one server', () => {
+  it.each([
+    [first, second],
+    [second, first, second],
+    [`${first},${second}`, `${second},${first}`],
+    [`${first},${second}`, second],
+    [`team=${first},team=${second}`, `team=${second},team=${first}`],
+  ])('get each message once from senders with %s and %s', async (...addresses) => {
+    const network = await start(await SenderNetwork.start(0), ...addresses);
+    await pass(network, true);
+    expect(await pass(network, false)).toEqual([wholeStory, wholeStory]);
+  });
+
+  it('get what one channel has missed, although its first sender dies', async () => {
+    const network = await start(await SenderNetwork.start(0), `${first},${second}`, `${second},${first}`);
+    network.receivers.other.fail();
+    await pass(network, true);
+    network.kill(network.receivers.chat.requests[0]?.sender ?? '');
+    network.receivers.other.recover();
+    await pass(network, true);
+    expect(await pass(network, false)).toEqual([wholeStory, wholeStory]);
+  });
+
+  it('get the open alert once if the second channel is added during an outage', async () => {
+    const network = await start(await SenderNetwork.start(0), first, 'http://heartbeat');
+    await pass(network, true);
+    await start(network, first, `http://heartbeat,${second}`);
+    await pass(network, true);
+    expect(await pass(network, false)).toEqual([wholeStory, wholeStory]);
+  });
+
+  it.each([0, 1])('repeat and lose nothing if the senders are upgraded while channel %i fails', async (index) => {
+    const network = await SenderNetwork.start(0);
+    const publish = network.publish.bind(network);
+    let isOld = true;
+    // A sender of 0.9.0 publishes no checksums.
+    network.publish = (node, kind, value) =>
+      publish(node, kind, isOld && kind.number === receiptsKind.number ? { ...value, checksums: [] } : value);
+    const both = `${first},${second}`;
+    await start(network, both, both);
+    const failing = index === 0 ? network.receivers.chat : network.receivers.other;
+    failing.fail();
+    await pass(network, true);
+    isOld = false;
+    await start(network, both, both);
+    failing.recover();
+    await pass(network, true);
+    expect(await pass(network, false)).toEqual([wholeStory, wholeStory]);
+  });
+});
+
+describe('the checksum of an address', () => {
+  const checksumsOf = (addresses: string): unknown[] => {
+    const sinks = readSinks(addresses);
+    return sinks.ok ? sinks.value.map(({ checksum }) => checksum) : [];
+  };
+  const guesses = Array.from({ length: 5_000 }, (_, i) => `ntfy:https://ntfy.sh/topic-${i}`);
+  const secret = 'ntfy:https://ntfy.sh/secret';
+  const fitting = guesses.filter((guess) => checksumsOf(guess)[0] === checksumsOf(secret)[0]);
+
+  it('fits many wrong guesses', () => {
+    expect(fitting.length).toBeGreaterThan(10);
+  });
+
+  it('differs for all channels of one sender', () => {
+    expect(new Set(checksumsOf([secret, ...fitting.slice(0, 2)].join())).size).toBe(3);
+  });
+});
