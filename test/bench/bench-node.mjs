@@ -55,16 +55,14 @@ export async function issueIdentities(count) {
 
 /**
  * `seeds`: addresses of other nodes; `intervalMs`: between samples; `report`: records to publish with each sample; `onMerged`:
- * called for every bundle of another node. With `isUrgent`, the records are
- * published at once every `intervalMs`, beside one sample a second, so that the limit on samples does not slow them down.
+ * called for every bundle of another node.
  *
  * @param {{
  *   identity: Awaited<ReturnType<typeof issueIdentities>>[number], seeds: () => readonly string[], intervalMs: number,
  *   report: () => readonly { kind: number, payload: Uint8Array }[], onMerged: (event: object) => void,
- *   isUrgent?: boolean,
  * }} options
  */
-export async function openBenchNode({ identity, seeds, intervalMs, report, onMerged, isUrgent = false }) {
+export async function openBenchNode({ identity, seeds, intervalMs, report, onMerged }) {
   const { tls, nodeId, name } = identity;
   const clusterTag = clusterTagOf(cluster);
   const key = createPrivateKey(identity.keyPem);
@@ -78,7 +76,7 @@ export async function openBenchNode({ identity, seeds, intervalMs, report, onMer
     credential: makeCredential({ clusterTag, nodeId, chainPem: tls.chainPem, keyPem: tls.keyPem }),
     descriptor: { name, version: 'bench', labels: {}, metrics: [], slowMetrics: [] },
     advertise: `127.0.0.1:${port}`,
-    sampleIntervalMs: isUrgent ? 1_000 : intervalMs,
+    sampleIntervalMs: intervalMs,
     connections: { type: 'logarithmic' },
     random,
   });
@@ -102,7 +100,7 @@ export async function openBenchNode({ identity, seeds, intervalMs, report, onMer
       verifyCredential(credential, { roots, cluster, clusterTag, acceptsShared: false, wallMs }),
     discover: async (onFound) => onFound(seeds().slice(0, maxSeeds)),
     sample: () => [
-      { type: 'records-submitted', records: isUrgent ? [] : report() },
+      { type: 'records-submitted', records: report() },
       { type: 'sampled', values: [] },
     ],
     persistIncarnation: async () => {},
@@ -119,9 +117,6 @@ export async function openBenchNode({ identity, seeds, intervalMs, report, onMer
     },
   });
   await driver.start();
-  const publishUrgent = () =>
-    driver.feed({ type: 'records-submitted', records: report().map((record) => ({ ...record, isUrgent })) });
-  if (isUrgent) setTimeout(() => setInterval(publishUrgent, intervalMs).unref(), random() * intervalMs).unref();
   return {
     address: opened.transport?.address,
     /** Ids of the nodes from which a record arrived. */

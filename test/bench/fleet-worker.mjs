@@ -1,4 +1,6 @@
 /** One process of fleet.mjs. */
+import { openBenchNode } from './bench-node.mjs';
+
 const pollMs = 100;
 const nodes = [];
 let expected = 0;
@@ -21,8 +23,7 @@ function reportOf(reports, reportBytes) {
   };
 }
 
-async function begin({ program, identities, nodes: nodeCount, seeds, intervalMs, reports, reportBytes, isUrgent }) {
-  const { openBenchNode } = await import(program);
+async function begin({ identities, nodes: nodeCount, seeds, intervalMs, reports, reportBytes }) {
   expected = nodeCount - 1;
   const addresses = [];
   for (const identity of identities) {
@@ -30,7 +31,6 @@ async function begin({ program, identities, nodes: nodeCount, seeds, intervalMs,
       identity,
       seeds: () => [...seeds, ...addresses],
       intervalMs,
-      isUrgent,
       report: reportOf(reports, reportBytes),
       onMerged: ({ bundle }) => {
         const timed = bundle.records.find(({ kind }) => kind === 16);

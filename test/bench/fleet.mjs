@@ -13,18 +13,9 @@ const replyMs = 90_000;
  * Runs `nodes` nodes in two processes until all know each other and the network has settled, then measures for `seconds`.
  * Every `intervalMs` each node publishes one bundle: a sample and `reports` records of `reportBytes` bytes.
  * Returns sums over both processes of the merged bundles of other nodes; `samplesMs` are their latencies, sorted.
- * With `quick`, 2 nodes run for about a second. `program` exports `openBenchNode`.
+ * With `quick`, 2 nodes run for about a second.
  */
-export async function runFleet({
-  program = './bench-node.mjs',
-  nodes: wanted = 16,
-  seconds,
-  intervalMs,
-  reports,
-  reportBytes,
-  isUrgent = false,
-  quick,
-}) {
+export async function runFleet({ nodes: wanted = 16, seconds, intervalMs, reports, reportBytes, quick }) {
   const nodes = quick ? 2 : wanted;
   const identities = await issueIdentities(nodes);
   const share = nodes / processes;
@@ -34,14 +25,12 @@ export async function runFleet({
     const worker = fork(new URL('fleet-worker.mjs', import.meta.url), { execArgv: [] });
     workers.push(worker);
     worker.send({
-      program,
       identities: identities.slice(i * share, (i + 1) * share),
       nodes,
       seeds: [...seeds],
       intervalMs,
       reports,
       reportBytes,
-      isUrgent,
     });
     seeds.push(...(await reply(worker)).addresses);
   }

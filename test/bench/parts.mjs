@@ -18,5 +18,5 @@ export const parts = [
   'scale',
   'doors',
   'starved',
-  'gossipsub',
+  'peers',
 ];

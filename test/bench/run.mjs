@@ -5,6 +5,7 @@
  * `--quick` runs each part for a moment: it shows that the part works, and its figures mean nothing.
  * For `join`, `scale` and `doors`, `--machines 10000` sets the size of the network, and `--program FILE` measures another bundle of the node.
  * For `idle`, `series` and `big-host`, that bundle runs beside the present build. For `outage`, `--profiles DIR` saves CPU profiles.
+ * For `peers`, `--trials lone,cpu` runs some trials, `--members 3,64` and `--bytes 130,1024` set their sizes, and `--profiles` works too.
  * Each part also runs on the last release, unless `--no-baseline` or `--quick` is given. Only a regression fails the run.
  */
 import { writeFileSync } from 'node:fs';
@@ -13,6 +14,7 @@ import { parseArgs } from 'node:util';
 import { fail, requireBuild, requirePackages, requireNode } from '../../services/cli/setup.mjs';
 import { buildLastRelease, lastRelease, measureLastRelease } from './last-release.mjs';
 import { parts } from './parts.mjs';
+import { comparisons } from './peers/figures.mjs';
 import { describeFigure, isRegression } from './verdict.mjs';
 
 const { only, json, hasBaseline, ...partOptions } = options();
@@ -55,20 +57,39 @@ function options() {
         machines: { type: 'string', default: '1000' },
         program: { type: 'string' },
         profiles: { type: 'string' },
+        trials: { type: 'string', default: Object.keys(comparisons).join() },
+        members: { type: 'string' },
+        bytes: { type: 'string', default: '130' },
         quick: { type: 'boolean', default: false },
         'no-baseline': { type: 'boolean', default: false },
       },
     });
-    const chosen = values.only?.split(',') ?? parts;
-    const unknown = chosen.filter((part) => !parts.includes(part));
-    if (unknown.length > 0) fail(`Unknown part ${unknown.join(', ')}: choose from ${parts.join(', ')}.`);
     const length = Number(values.minutes);
     if (!(length > 0 && length <= 60)) fail(`--minutes ${values.minutes}: expected a number above 0 and at most 60.`);
-    const machines = Number(values.machines);
-    if (!(Number.isInteger(machines) && machines >= 20 && machines <= 20_000))
-      fail(`--machines ${values.machines}: expected a whole number from 20 to 20000.`);
-    return { ...values, only: chosen, minutes: length, machines, hasBaseline: !values.quick && !values['no-baseline'] };
+    return {
+      ...values,
+      only: readChoices('part', values.only?.split(',') ?? parts, parts),
+      trials: readChoices('trial', values.trials.split(','), Object.keys(comparisons)),
+      minutes: length,
+      machines: readWholeNumber('machines', values.machines, 20, 20_000),
+      members: values.members?.split(',').map((text) => readWholeNumber('members', text, 3, 64)),
+      bytes: values.bytes.split(',').map((text) => readWholeNumber('bytes', text, 8, 8_192)),
+      hasBaseline: !values.quick && !values['no-baseline'],
+    };
   } catch (error) {
     return fail(error.message);
   }
+}
+
+function readChoices(subject, chosen, known) {
+  const unknown = chosen.filter((name) => !known.includes(name));
+  if (unknown.length > 0) fail(`Unknown ${subject} ${unknown.join(', ')}: choose from ${known.join(', ')}.`);
+  return chosen;
+}
+
+function readWholeNumber(option, text, min, max) {
+  const number = Number(text);
+  if (!(Number.isInteger(number) && number >= min && number <= max))
+    fail(`--${option} ${text}: expected a whole number from ${min} to ${max}.`);
+  return number;
 }

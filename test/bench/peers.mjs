@@ -1,0 +1,66 @@
+/**
+ * The library beside libp2p gossipsub and Serf, which a user might choose instead. Every contender is installed as its users
+ * install it, and is used only through its public interface. peers/trials.mjs has the methods, and peers/figures.mjs the goals.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { canCountBytes } from './idle.mjs';
+import { comparisons, figuresOf } from './peers/figures.mjs';
+import { Group } from './peers/group.mjs';
+import { findObstacles, installStarling } from './peers/install.mjs';
+import { trials } from './peers/trials.mjs';
+import { noNamespace, skipPart } from './skip.mjs';
+
+export const statesOwnBaseline = true;
+
+/** Starling closes surplus connections after ten seconds, and gossipsub shapes its mesh meanwhile. */
+const settleMs = 12_000;
+/** Serf allows 512 bytes for an encoded event, including its name and its clock. */
+const maxSerfBytes = 470;
+
+export async function measure({ quick, profiles, trials: chosen, members, bytes }) {
+  if (!canCountBytes()) return skipPart(noNamespace);
+  const obstacles = findObstacles();
+  const runs = chosen.flatMap((trial) =>
+    (members ?? [quick ? 3 : comparisons[trial].members]).flatMap((count) =>
+      (comparisons[trial].hasMessages ? bytes : [undefined]).map((size) => ({ trial, count, bytes: size })),
+    ),
+  );
+  const installation = mkdtempSync(join(tmpdir(), 'starling-bench-'));
+  try {
+    installStarling(installation, Math.max(...runs.map(({ count }) => count)));
+    const figures = [];
+    for (const run of runs)
+      figures.push(
+        ...(await compare({ ...run, quick, installation, obstacles, profiles: profiles && resolve(profiles) })),
+      );
+    return figures;
+  } finally {
+    rmSync(installation, { recursive: true });
+  }
+}
+
+export async function compare({ trial, count, bytes, quick, installation, obstacles, profiles }) {
+  const comparison = comparisons[trial];
+  const size = `${count} members${bytes === undefined ? '' : `, ${bytes} bytes`}`;
+  const peers = comparison.peers.filter((peer) => {
+    const obstacle = peer === 'serf' && bytes > maxSerfBytes ? 'its events are smaller' : obstacles[peer];
+    if (obstacle !== null) process.stdout.write(`  ${trial}, ${size}: without ${peer}, because ${obstacle}\n`);
+    return obstacle === null;
+  });
+  if (!comparison.rivals.some((rival) => peers.includes(rival)))
+    return skipPart(`${trial} has no peer to compare with`);
+
+  const { favours = 'cost' } = comparison;
+  const groups = ['starling', ...peers].map((contender) => new Group({ contender, installation, favours, profiles }));
+  try {
+    await Promise.all(groups.map((group) => group.start(count)));
+    await sleep(quick ? 2_000 : settleMs);
+    const results = await trials[trial](groups, { bytes, quick });
+    return figuresOf(comparison, Object.fromEntries(groups.map(({ contender }, i) => [contender, results[i]])), size);
+  } finally {
+    await Promise.all(groups.map((group) => group.stop()));
+  }
+}
