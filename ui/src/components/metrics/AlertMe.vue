@@ -4,7 +4,7 @@
  * mounts this form again for each question and each range.
  */
 import { computed, onMounted, onUnmounted, reactive, ref, shallowRef, useTemplateRef, watch, watchEffect } from 'vue';
-import { formatRoundSpan, printable, type SeriesResponse } from '@starling/contract';
+import { formatRoundSpan, printable, type RuleSetting, type SeriesResponse } from '@starling/contract';
 import { request, urlOf } from '../../api/rest.js';
 import {
   type AlertPreview,
@@ -34,6 +34,7 @@ import { useNetwork } from '../../stores/network.js';
 import { usePage } from '../../stores/page.js';
 import { usePolicyEditing } from '../../stores/policy.js';
 import FieldProblem from '../FieldProblem.vue';
+import RuleRemovalDialog from '../policy/RuleRemovalDialog.vue';
 import CommandSteps from '../settings/CommandSteps.vue';
 
 const props = defineProps<{ question: AlertQuestion; response: SeriesResponse; period: Period }>();
@@ -56,6 +57,7 @@ const form = reactive<{ -readonly [Field in keyof AlertDraft]: AlertDraft[Field]
 const saving = useAction();
 const sentName = ref('');
 const addedName = ref('');
+const removed = shallowRef<RuleSetting | null>(null);
 const error = ref('');
 
 const problem = computed(() =>
@@ -85,6 +87,7 @@ const edit = computed(() => {
   const name = freeNameOf(words.join(' ').replaceAll('.', ' '), taken);
   return { action: 'set-rule', name, fields: ruleFieldsOf(metric, selection, choice.value), seen: null } as const;
 });
+const addedRule = computed(() => editing.rules.value?.find(({ name }) => name === addedName.value));
 const failure = computed(() => {
   const other = editing.rules.value?.find(({ name }) => name === sentName.value);
   if (!saving.isConflict.value || other === undefined) return saving.error.value || error.value || editing.error.value;
@@ -157,6 +160,8 @@ onMounted(async () => {
   if (form.typed === '') Object.assign(form, proposeThreshold(props.response.metric, peak));
 });
 
+// The form returns when its rule is removed.
+watch(addedRule, (now, before) => now === undefined && before !== undefined && (addedName.value = ''));
 watch(form, () => (draft.value = { ...form }));
 watchEffect(() => {
   const threshold = combinesSeries(props.response) ? null : (choice.value?.threshold ?? null);
@@ -211,7 +216,7 @@ async function save(): Promise<void> {
     </div>
     <FieldProblem :field="thresholdField" :text="problem" />
     <p role="status" :class="{ good: addedName !== '' }" data-testid="alert-outcome">
-      {{ addedName === '' ? outcome : `The rule ${addedName} is added. To change or remove it, open “Settings”.` }}
+      {{ addedName === '' ? outcome : `The rule ${addedName} is added. To change it, open “Settings”.` }}
     </p>
     <template v-if="addedName === ''">
       <p v-for="remark in remarks" :key="remark" class="secondary">{{ remark }}</p>
@@ -230,8 +235,18 @@ async function save(): Promise<void> {
       >
         Add the rule
       </button>
+      <button v-if="addedRule" type="button" class="button" aria-haspopup="dialog" @click="removed = addedRule">
+        Remove the rule…
+      </button>
       <button type="button" class="button" @click="emit('close')">Close</button>
     </p>
+    <RuleRemovalDialog
+      v-if="removed !== null"
+      :rule="removed"
+      :unit="response.metric.unit"
+      :editing="editing"
+      @close="removed = null"
+    />
   </form>
 </template>
 

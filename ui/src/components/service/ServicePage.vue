@@ -1,7 +1,15 @@
 <script setup lang="ts">
 /** The page of one service: a check, a port, a unit, a container or a workload. The component is created anew for each. */
 import { computed } from 'vue';
-import { allWorkloadsOf, decodeUnit, type Finding, isCheckOf, printable, titleOf } from '@starling/contract';
+import {
+  allWorkloadsOf,
+  decodeUnit,
+  type Finding,
+  isCheckOf,
+  muteNameOf,
+  printable,
+  titleOf,
+} from '@starling/contract';
 import { serviceOfRule } from '@starling/monitor/past/common/selected-series';
 import { serviceNameOf } from '@starling/monitor/core/causes/service-graph';
 import { nameOf, selectorOfNode } from '../../domain/network-view.js';
@@ -22,6 +30,7 @@ import IncidentFrame from '../incident/IncidentFrame.vue';
 import IncidentRows from '../incident/IncidentRows.vue';
 import SilenceButton from '../machine/SilenceButton.vue';
 import QuietNote from '../QuietNote.vue';
+import SilenceNote from '../SilenceNote.vue';
 import SeverityIcon from '../SeverityIcon.vue';
 import CheckDetails from './CheckDetails.vue';
 import PodTable from './PodTable.vue';
@@ -166,6 +175,7 @@ const selectors = computed(() => {
         <span v-for="cause in causes" :key="cause.key">
           <SeverityIcon :severity="cause.isQuiet ? 'info' : cause.severity" />
           {{ printable(titleOf([cause])) }} · <FindingLink :finding="cause" /> <QuietNote :findings="[cause]" />
+          <SilenceNote v-if="muteNameOf(cause) !== null" :findings="[cause]" />
         </span>
         <span v-if="workload !== undefined">{{ workload.kind }}</span>
         <a

@@ -6,7 +6,7 @@ import { request, urlOf } from '../../api/rest.js';
 import { describeThresholds, unitOfRule } from '../../domain/rule-form.js';
 import { usePage } from '../../stores/page.js';
 import type { PolicyEditing } from '../../stores/policy.js';
-import PolicyEditDialog from '../policy/PolicyEditDialog.vue';
+import RuleRemovalDialog from '../policy/RuleRemovalDialog.vue';
 import ThresholdDialog from '../policy/ThresholdDialog.vue';
 
 /** The other default rules are behind a button. */
@@ -26,9 +26,6 @@ const all = computed(() => props.editing.rules.value ?? []);
 const shown = computed(() =>
   all.value.filter(({ name, state }) => showsAll.value || state !== 'default' || commonRules.includes(name)),
 );
-/** The dialog of a removal shows the rule as it is now. */
-const presentRemoved = computed(() => all.value.find(({ name }) => name === removed.value?.name));
-const isRemovedAlready = computed(() => (presentRemoved.value?.state ?? 'default') === 'default');
 const unitOf = (rule: RuleSetting): string =>
   unitOfRule(rule, rule.isBuiltIn ? undefined : units.get(rule.metric ?? ''));
 
@@ -95,22 +92,13 @@ watch(
       :editing="editing"
       @close="changed = null"
     />
-    <PolicyEditDialog
+    <RuleRemovalDialog
       v-if="removed !== null"
-      :title="removed.isBuiltIn ? 'Reset a rule to its defaults' : 'Remove a rule'"
+      :rule="removed"
+      :unit="unitOf(removed)"
       :editing="editing"
-      :edit="{ action: 'remove-rule', name: removed.name, seen: presentRemoved ?? removed }"
-      :content="
-        presentRemoved &&
-        printable(`${describeThresholds(presentRemoved, unitOf(presentRemoved))} ${presentRemoved.scope}`.trim())
-      "
-      :is-blocked="isRemovedAlready"
-      :submit-text="removed.isBuiltIn ? 'Reset the rule' : 'Remove the rule'"
-      :done-text="`The rule ${printable(removed.name)} ${removed.isBuiltIn ? 'has its defaults again' : 'is removed'}.`"
       @close="removed = null"
-    >
-      <p v-if="isRemovedAlready">The policy no longer has an entry for this rule.</p>
-    </PolicyEditDialog>
+    />
   </section>
 </template>
 

@@ -111,6 +111,13 @@ describe('a signed policy', () => {
     expect(node.checks()).toEqual(['third']);
   });
 
+  it('of two edits that arrive together, the second is rejected', async () => {
+    const node = await start();
+    const edits = ['first', 'second'].map(async (name, index) => node.apply(signed(checking(name), 10 + index), ''));
+    expect(await Promise.allSettled(edits)).toMatchObject([{ status: 'fulfilled' }, { status: 'rejected' }]);
+    expect(node.checks()).toEqual(['first']);
+  });
+
   it('a node skips an item of a later release, reports it, and does not count as having applied the policy', async () => {
     const node = await start();
     await node.receive(signed(`${checking('shop')}  queue: amqp://broker\n`, 10));
