@@ -211,3 +211,12 @@ it('the start of idle mode does not postpone the slow metrics', async () => {
   const awake = Array.from({ length: 8 }, (_, second) => [second, 1] as const);
   expect(await slowSecondsOf([...awake, [8, 15], [23, 15]])).toEqual({ measured: [0, 15, 23], published: [0, 23] });
 });
+
+it('a node that wakes publishes no slow metrics that it has read long before', async () => {
+  const { published } = await slowSecondsOf([
+    [0, 15],
+    [10, 15],
+    [21, 1],
+  ]);
+  expect(published).toEqual([0]);
+});

@@ -119,6 +119,8 @@ export class Sampler {
   #planSlowReading(nextInMs: number): void {
     // The next sample may be a tenth early.
     const intervals = Math.max(1, Math.floor((nextInMs / this.#options.intervalMs) * 1.2));
+    // Frequent samples leave time for a newer reading.
+    if (intervals < slowReadingInterval) this.#unpublished = null;
     this.#intervalsSinceSlowReading += intervals;
     this.#plannedSlowReading?.cancel();
     const interval = this.#isSlowReadingRequested ? minSlowReadingInterval : slowReadingInterval;
