@@ -3,19 +3,10 @@
  * A gauge is compared by its value, and a counter by its rate since the previous measurement.
  */
 import { equalBytes } from '../format/bytes.js';
-import type { Descriptor, MetricDefinition, MetricType } from '../format/descriptor.js';
+import type { Descriptor, MetricDefinition } from '../format/descriptor.js';
+import { isNotable } from '../format/sample.js';
 
 export type MeasuredValues = readonly (number | undefined)[];
-
-/** A utilization has moved notably by this difference, and any other level by this share of the larger level. */
-const minRatioChange = 0.1;
-const minShare = 1 / 3;
-/** Smaller changes are the noise of an idle machine. The unit `{}` stands for every count, such as `{packet}`. */
-const noiseByUnit: Readonly<Record<MetricType, ReadonlyMap<string, number>>> = {
-  // An uptime or an age grows by a minute between two samples.
-  gauge: new Map(Object.entries({ By: 50e6, s: 90, '{}': 10 })),
-  counter: new Map(Object.entries({ By: 1e6, s: 0.25, '{}': 100 })),
-};
 
 interface Measurement {
   readonly viewDigest: Uint8Array;
@@ -80,12 +71,4 @@ class Levels {
   get hasMoved(): boolean {
     return this.#metrics.some((metric, i) => isNotable(metric, this.#publishedLevels[i], this.#levels[i]));
   }
-}
-
-function isNotable({ type, unit }: MetricDefinition, before: number | undefined, after: number | undefined): boolean {
-  if (before === undefined || after === undefined) return before !== after;
-  const change = Math.abs(after - before);
-  if (type === 'gauge' && unit === '1') return change >= minRatioChange;
-  const noise = noiseByUnit[type].get(unit.startsWith('{') ? '{}' : unit) ?? 0;
-  return change > Math.max(noise, minShare * Math.max(Math.abs(before), Math.abs(after)));
 }

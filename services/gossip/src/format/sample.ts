@@ -2,7 +2,7 @@
 import { limits } from '../limits.js';
 import { Reader } from './reader.js';
 import { Writer } from './writer.js';
-import type { MetricDefinition } from './descriptor.js';
+import type { MetricDefinition, MetricType } from './descriptor.js';
 
 /** The payload of a slow sample. */
 export interface SlowSample {
@@ -117,4 +117,27 @@ export function pickMultiples(values: Uint8Array, indexes: readonly number[]): (
     multiples.push(reader.failed ? undefined : multiple);
   }
   return multiples;
+}
+
+/** A utilization has moved notably by this difference, and any other level by this share of the larger level. */
+const minRatioChange = 0.1;
+const minShare = 1 / 3;
+/** Smaller changes are the noise of an idle machine. The unit `{}` stands for every count, such as `{packet}`. */
+const noiseByUnit: Readonly<Record<MetricType, ReadonlyMap<string, number>>> = {
+  // An uptime or an age grows by a minute between two samples.
+  gauge: new Map(Object.entries({ By: 50e6, s: 90, '{}': 10 })),
+  counter: new Map(Object.entries({ By: 1e6, s: 0.25, '{}': 100 })),
+};
+
+/** Returns true if a node must not keep silent about this change of a gauge, or of a counter's rate (PROTOCOL 8.18). */
+export function isNotable(
+  { type, unit }: MetricDefinition,
+  before: number | undefined,
+  after: number | undefined,
+): boolean {
+  if (before === undefined || after === undefined) return before !== after;
+  const change = Math.abs(after - before);
+  if (type === 'gauge' && unit === '1') return change >= minRatioChange;
+  const noise = noiseByUnit[type].get(unit.startsWith('{') ? '{}' : unit) ?? 0;
+  return change > Math.max(noise, minShare * Math.max(Math.abs(before), Math.abs(after)));
 }
