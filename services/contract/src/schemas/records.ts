@@ -3,12 +3,16 @@ import { object } from '../object-schema.js';
 import { asOf } from './network.js';
 import { nodeId } from './node.js';
 
-export const signedBundle = object({
-  bytes: { type: 'string', description: 'base64' },
-  incarnation: { type: 'integer' },
-  sequence: { type: 'integer' },
-  kinds: { type: 'array', items: { type: 'integer' }, description: 'Of the records in it' },
-});
+export const signedBundle = object(
+  {
+    bytes: { type: 'string', description: 'base64' },
+    incarnation: { type: 'integer' },
+    sequence: { type: 'integer' },
+    kinds: { type: 'array', items: { type: 'integer' }, description: 'Of the records in it' },
+    ageSeconds: { type: 'number', description: 'Time since its publication, as the gossip has counted it; not signed' },
+  },
+  ['ageSeconds'],
+);
 
 /** Lets a third party verify the records of a node without trusting the node that answers. */
 export const recordResponse = object({

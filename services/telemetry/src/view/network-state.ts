@@ -266,7 +266,7 @@ export class NetworkState implements NetworkReader {
 
   proof(id: NodeId): NodeProof | null {
     const node = this.#table.nodes.get(id);
-    return node === undefined ? null : proofOf(node);
+    return node === undefined ? null : proofOf(node, this.#table.options.clock.now());
   }
 
   record<Value>(kind: RecordKind<Value>, id: NodeId): Value | undefined {

@@ -1,15 +1,17 @@
 /** Returns a node's signed messages and its credential, with which a third party can verify its data. */
+import type { Now } from '@starling/gossip';
 import type { NodeProof } from './network-reader.js';
-import type { NodeRecord } from './node-record.js';
+import { type NodeRecord, seconds } from './node-record.js';
 
-export function proofOf(node: NodeRecord): NodeProof {
+export function proofOf(node: NodeRecord, now: Now): NodeProof {
   const { credential, equivocation } = node;
   return {
-    bundles: node.bundles().map(({ bundle }) => ({
+    bundles: node.bundles().map(({ bundle, createdAtMs }) => ({
       bytes: base64(bundle.bytes),
       incarnation: bundle.incarnation,
       sequence: bundle.sequence,
       kinds: [...bundle.kinds],
+      ageSeconds: seconds(now.monotonicMs - createdAtMs),
     })),
     credential: credential === null ? '' : base64(credential),
     equivocation: equivocation && {
