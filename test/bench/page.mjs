@@ -1,6 +1,6 @@
 /**
  * What the web UI costs in a real browser: bytes until the first screen is drawn, CPU time to open the page of a machine, and
- * CPU time while the first screen stays open.
+ * CPU time while the first screen or the page of a machine stays open.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -50,6 +50,13 @@ export async function measure({ quick }) {
         atMost: 10,
         from: 'of a core; all processes of the browser, without a graphics card, while it plays the gossip',
       },
+      {
+        name: 'CPU of the open page of a machine',
+        value: 100 * (await coreShareOf(browser, tenNodes.url, quick ? 500 : 30_000, openMachine)),
+        unit: '%',
+        atMost: 10,
+        from: 'of a core; all processes of the browser, while it verifies each record',
+      },
     ];
   } finally {
     await browser.close();
@@ -58,8 +65,13 @@ export async function measure({ quick }) {
   }
 }
 
+async function openMachine(page) {
+  await page.getByTestId('node-row').first().click();
+  await page.locator('[data-verdict=verified]').waitFor();
+}
+
 /** Returns the CPU time of the whole browser as a share of the duration, after a warm-up of half that duration. */
-async function coreShareOf(browser, url, durationMs) {
+async function coreShareOf(browser, url, durationMs, navigate) {
   const session = await browser.newBrowserCDPSession();
   const cpuMs = async () =>
     (await session.send('SystemInfo.getProcessInfo')).processInfo.reduce(
@@ -69,6 +81,7 @@ async function coreShareOf(browser, url, durationMs) {
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
   await page.goto(url);
   await page.getByTestId('gossip-graph').waitFor();
+  await navigate?.(page);
   await page.waitForTimeout(durationMs / 2);
   const beforeMs = await cpuMs();
   await page.waitForTimeout(durationMs);

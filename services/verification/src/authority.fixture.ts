@@ -8,7 +8,7 @@ import {
   X509Certificate,
   X509CertificateGenerator,
 } from '@peculiar/x509';
-import type { NodeSummary, RecordResponse, TrustResponse } from '@starling/contract';
+import type { MetricInfo, NodeSummary, RecordResponse, TrustResponse } from '@starling/contract';
 import {
   encodeBundle,
   encodeCredential,
@@ -26,7 +26,8 @@ import {
 } from '@starling/gossip';
 import { encodeRecap, type Recap, recapKind } from '@starling/telemetry/history/format/recap';
 import { type Increment, incrementKind } from '@starling/telemetry/history/increment';
-import { webClusterTagOf, type RecordCheckInput } from './record-check.js';
+import type { RecordCheckInput } from './record-check.js';
+import { webClusterTagOf } from './signature-check.js';
 
 export const cluster = 'test';
 export const nowMs = Date.parse('2026-11-24T12:00:00Z');
@@ -85,6 +86,18 @@ export async function makeAuthority(
   return { certificate, keys };
 }
 
+export interface CheckFixture extends RecordCheckInput {
+  /** The node and its metrics, as an honest gateway describes them. */
+  readonly status: NodeSummary;
+  readonly metrics: ReadonlyMap<string, MetricInfo>;
+  /** Signs another bundle of the node. */
+  readonly signBundle: (
+    sequence: number,
+    timeMs: number,
+    records: readonly BundleRecord[],
+  ) => Promise<RecordResponse['bundles'][number]>;
+}
+
 /** The input of `checkRecord` for a new node. It is sound except for `overrides`. */
 export async function createCheckInput(
   root: FixtureAuthority,
@@ -92,7 +105,7 @@ export async function createCheckInput(
   overrides: CredentialOverrides = {},
   predecessor?: Recap['predecessor'],
   increment?: Increment,
-): Promise<RecordCheckInput> {
+): Promise<CheckFixture> {
   const secret = crypto.getRandomValues(new Uint8Array(32));
   const publicKey = await getPublicKeyAsync(secret);
   const nodeId = toHex(publicKey);
@@ -127,7 +140,7 @@ export async function createCheckInput(
     { kind: kinds.credential, payload: credential },
     {
       kind: kinds.descriptor,
-      payload: encodeDescriptor({ name: 'node-1', version: '1', labels: {}, metrics, slowMetrics }),
+      payload: encodeDescriptor({ name: 'node-1', version: '0.1.0', labels: {}, metrics, slowMetrics }),
     },
     { kind: kinds.slowSample, payload: encodeSlowSample({ descriptorSequence: 1, multiples: [97] }) },
   ]);
@@ -162,7 +175,16 @@ export async function createCheckInput(
     credential: toBase64(credential),
     equivocation: null,
   };
-  return { nodeId, cluster, record, trust: trustIn(root), shown: [shown], metrics: new Map(definitions), nowMs };
+  return {
+    nodeId,
+    cluster,
+    record,
+    trust: trustIn(root),
+    status: shown,
+    metrics: new Map(definitions),
+    signBundle,
+    nowMs,
+  };
 }
 
 /** The node of `createCheckInput` as the page shows it. */

@@ -23,8 +23,6 @@ export interface Verification {
   readonly newest: BundleNumber | null;
   /** The signed history of the node. Absent if it published none, or if a check failed. */
   readonly history?: SignedHistory;
-  /** Present if the signatures hold, and only a comparison with the shown values has failed or was skipped. */
-  readonly differsOnlyInShown?: true;
 }
 
 export interface SignedHistory {

@@ -1,4 +1,5 @@
 /** The checks of a credential (docs/PROTOCOL.md 3.3) as a list that a person can read. */
+import type { CertificateInfo } from '@starling/contract';
 import {
   checkCredential,
   type Credential,
@@ -24,8 +25,8 @@ export interface CredentialCheckInput {
 export interface CredentialCheckResult {
   /** Ends with the first that failed. */
   readonly checks: readonly Check[];
-  /** SHA-256, hexadecimal; null if a check failed. */
-  readonly rootFingerprint: string | null;
+  /** Null if a check failed. */
+  readonly certificate: CertificateInfo | null;
 }
 
 export async function explainCredential(input: CredentialCheckInput): Promise<CredentialCheckResult> {
@@ -33,7 +34,7 @@ export async function explainCredential(input: CredentialCheckInput): Promise<Cr
   const credential = decodeCredential(bytes);
   if (credential?.nodeId !== nodeId) {
     const text = credential === null ? 'It is malformed.' : 'It vouches for another node.';
-    return { checks: [failed('Credential', text)], rootFingerprint: null };
+    return { checks: [failed('Credential', text)], certificate: null };
   }
   const judgeAt = (wallMs: number) =>
     runWebCheck(checkCredential(bytes, { ...input, parse: WebCertificate.parse, acceptsShared: true, wallMs }));
@@ -46,11 +47,20 @@ export async function explainCredential(input: CredentialCheckInput): Promise<Cr
   const checks = texts.slice(0, Math.max(0, failedAt)).map(([title, text]) => passed(title, text()));
   if (result.ok) {
     if (hasExpired) checks.push(expired('Expiry', describeExpiry(result.value.notAfterMs, publishedMs)));
-    return { checks, rootFingerprint: toHex(await webSha256(result.value.root.der)) };
+    const { uri, binding, notBeforeMs, notAfterMs, leaf, root } = result.value;
+    const certificate = {
+      uri,
+      binding,
+      notBefore: date(notBeforeMs),
+      notAfter: date(notAfterMs),
+      fingerprint: toHex(await webSha256(leaf.der)),
+      rootFingerprint: toHex(await webSha256(root.der)),
+    };
+    return { checks, certificate };
   }
   const { check, text, period } = result.reason;
   const dates = period === undefined ? '' : ` (valid from ${date(period.notBeforeMs)} to ${date(period.notAfterMs)})`;
-  return { checks: [...checks, failed(check, `It ${text}${dates}.`)], rootFingerprint: null };
+  return { checks: [...checks, failed(check, `It ${text}${dates}.`)], certificate: null };
 }
 
 /** The texts for checks that passed, in their order, without the first. */

@@ -1,4 +1,3 @@
-import type { MetricInfo, NodeSummary, RecordResponse } from '@starling/contract';
 import { beforeAll, describe, expect, it } from 'vitest';
 import {
   cluster,
@@ -11,7 +10,8 @@ import {
   type CredentialOverrides,
 } from './authority.fixture.js';
 import type { Verification } from './checks.js';
-import { checkRecord, fromBase64, type RecordCheckInput } from './record-check.js';
+import { checkRecord, type RecordCheckInput } from './record-check.js';
+import { fromBase64 } from './signature-check.js';
 
 const hour = 3_600_000;
 let root: FixtureAuthority;
@@ -47,7 +47,6 @@ describe('checkRecord', () => {
       'Name passed',
       'Validity passed',
       'Leaf signature passed',
-      'Values shown passed',
       'Labels shown passed',
       'Records passed',
       'History passed',
@@ -116,54 +115,6 @@ describe('checkRecord', () => {
       });
       expect(verdict, `bit ${bit} of ${bits}`).toBe('refused');
     }
-  });
-
-  it('refuses a value or a name that was shown but not signed', async () => {
-    const input = await createCheckInput(root);
-    const [node] = input.shown;
-    if (node === undefined) throw new Error('the input shows nothing');
-    const other = await checkRecord({
-      ...input,
-      shown: [{ ...node, values: { ...node.values, 'system.cpu.utilization': 0.1235 } }],
-    });
-    expect([other.verdict, failedCheckOf(other)]).toEqual(['refused', 'Values shown']);
-    const slow = 'system.filesystem.utilization{system.filesystem.mountpoint="/var"}';
-    const slowValues = { ...node.values, [slow]: 0.96 };
-    expect(failedCheckOf(await checkRecord({ ...input, shown: [{ ...node, values: slowValues }] }))).toBe(
-      'Values shown',
-    );
-    const otherUnit = { ...input.metrics.get(slow), unit: 'By' } as MetricInfo;
-    expect(
-      failedCheckOf(await checkRecord({ ...input, metrics: new Map([...input.metrics, [slow, otherUnit]]) })),
-    ).toBe('Values shown');
-    expect(failedCheckOf(await checkRecord({ ...input, shown: [{ ...node, name: 'node-2' }] }))).toBe('Values shown');
-  });
-
-  it('says that only the shown values differ, unless the credential fails too', async () => {
-    const input = await createCheckInput(root);
-    const shown = input.shown.map((node) => ({ ...node, name: 'node-2' }));
-    const { trust } = await createCheckInput(await makeAuthority('CN=other'));
-    const results = await Promise.all([input, { ...input, shown }, { ...input, shown, trust }].map(checkRecord));
-    expect(results.map(({ differsOnlyInShown }) => differsOnlyInShown)).toEqual([undefined, true, undefined]);
-  });
-
-  it('does not verify values that are in none of the signed records, whatever sequence the gateway states', async () => {
-    const input = await createCheckInput(root);
-    const [node] = input.shown as [NodeSummary];
-    const values = { ...node.values, 'system.cpu.utilization': 0.99 };
-    const sampleTime = new Date(nowMs + 1_000).toISOString();
-    const [newest, ...older] = input.record.bundles as [RecordResponse['bundles'][number]];
-    const record = { ...input.record, bundles: [{ ...newest, sequence: 10 }, ...older] };
-    const check = async (shown: Partial<NodeSummary>) => {
-      const { verdict, checks } = await checkRecord({ ...input, record, shown: [{ ...node, sequence: 10, ...shown }] });
-      return [verdict, checks.find(({ title }) => title === 'Values shown')?.outcome];
-    };
-    expect(await check({ values, sampleTime })).toEqual(['unavailable', 'skipped']);
-    expect(await check({ values, sampleTime: null })).toEqual(['unavailable', 'skipped']);
-    expect(await check({ values })).toEqual(['refused', 'failed']);
-    // The newest record of an honest node may have no sample.
-    expect(await check({})).toEqual(['verified', 'passed']);
-    expect((await checkRecord({ ...input, shown: [] })).verdict).toBe('verified');
   });
 
   it('refuses another node’s record, and one of another cluster', async () => {

@@ -1,4 +1,4 @@
-import type { ConditionInfo, NodeStatus, NodeSummary } from '@starling/contract';
+import type { ConditionInfo, NodeStatus } from '@starling/contract';
 import { conditionsKind } from '@starling/telemetry/records/conditions';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { type Bundle, encodeDescriptor, kinds } from '@starling/gossip/format';
@@ -86,13 +86,10 @@ it('a new kind is verified as soon as it is listed', () => {
   ]);
 });
 
-it('an invented label or condition decides the verdict, in the page and in the command', async () => {
+it('an invented label or condition decides the verdict', async () => {
   const input = await createCheckInput(await makeAuthority('CN=root'));
   const verdicts = [];
-  for (const change of [{}, { labels }, { conditions: [first] }]) {
-    const status = { ...(input.shown[0] as NodeSummary), ...change };
-    for (const how of [{ shown: [status] }, { shown: [], status }])
-      verdicts.push((await checkRecord({ ...input, ...how })).verdict);
-  }
-  expect(verdicts).toEqual(['verified', 'verified', 'refused', 'refused', 'refused', 'refused']);
+  for (const change of [{}, { labels }, { conditions: [first] }])
+    verdicts.push((await checkRecord({ ...input, status: { ...input.status, ...change } })).verdict);
+  expect(verdicts).toEqual(['verified', 'refused', 'refused']);
 });

@@ -264,7 +264,7 @@ describe.skipIf(browserSkipReason !== '')(`the page, by port-forward${browserSki
       // The whole panel is compared, so that a failure shows the result of each check.
       const panel = page.locator('details', { has: page.getByTestId('verified-badge') });
       const readPanel = async () => (await panel.allTextContents()).join() || `no panel at ${page.url()}`;
-      await expect.poll(readPanel, { timeout: 90_000, interval: 1_000 }).toMatch(/^Verified record/);
+      await expect.poll(readPanel, { timeout: 90_000, interval: 1_000 }).toMatch(/^Verified name/);
     } finally {
       await browser.close();
     }

@@ -134,7 +134,7 @@ describe.runIf(isDisposable)(`the installation of the README${skipReason}`, () =
     const name = (await machineNames()).at(-1);
     await page.locator(`[data-testid=node-row][data-node-name=${name}][data-state=alive]`).getByRole('link').click();
     const panel = page.locator('details', { has: page.getByTestId('verified-badge') });
-    await expect.poll(async () => (await panel.allTextContents()).join(), poll).toMatch(/^Verified record/);
+    await expect.poll(async () => (await panel.allTextContents()).join(), poll).toMatch(/^Verified name/);
   });
 
   it.skipIf(monitoringSkipReason !== '')(

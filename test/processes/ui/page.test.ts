@@ -126,7 +126,10 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     expect(await row(page, 'shop').locator('.track').count()).toBe(0);
     await page.getByRole('link', { name: 'Enlarge' }).click();
     await page.getByRole('button', { name: 'Choose a metric' }).click();
+    await page.getByRole('searchbox', { name: 'Search all values' }).fill('shop open');
     await page.getByRole('menuitemradio', { name: 'Shop open requests' }).click();
+    await label.getByRole('link').press('Enter');
+    await waitForVerdict(page, 'verified');
     await label.getByText(/^\d+ · /).waitFor();
     await page.getByRole('link', { name: 'Overview' }).first().click();
     await row(page, 'shop').getByRole('link').press('Enter');
@@ -140,11 +143,11 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await waitForVerdict(page, 'verified');
     await waitForText(page, 'machine-facts', /kernel \d.* CPUs? · .*B memory · up .* · zone-a$/);
     await page.locator('[data-title="Memory by state"]', { hasText: /used \d.*cache \d.*free \d/ }).waitFor();
-    await page.getByText('All values').click();
+    await page.getByText('All values', { exact: true }).click();
     const values = () => page.getByRole('region', { name: 'Starling itself' }).innerText();
     const before = await values();
     await eventually('its values change', async () => (await values()) !== before);
-    await page.getByText('All values').click();
+    await page.getByText('All values', { exact: true }).click();
     await page.route(/\/v1\/nodes\/[0-9a-f]{64}\/record\b/, async (route) => {
       const answer = await route.fetch();
       const record = (await answer.json()) as RecordResponse;

@@ -193,7 +193,7 @@ describe('credentials, judged by the node and by the page', () => {
       publishedMs: nowMs,
     });
     expect(checked.checks.every(({ outcome }) => outcome === 'passed')).toBe(verdict === 'admitted');
-    expect(checked.rootFingerprint).toBe(judged.ok ? plain(judged.value.rootFingerprint) : null);
+    expect(checked.certificate?.rootFingerprint ?? null).toBe(judged.ok ? plain(judged.value.rootFingerprint) : null);
   });
 });
 

@@ -22,11 +22,11 @@ export interface Choice {
 }
 
 defineProps<{ label: string; title: string; choices: readonly Choice[]; selected: string }>();
-const emit = defineEmits<{ choose: [value: string] }>();
+const emit = defineEmits<{ choose: [value: string]; open: [] }>();
 </script>
 
 <template>
-  <DropdownMenuRoot :modal="false">
+  <DropdownMenuRoot :modal="false" @update:open="(isOpen) => isOpen && emit('open')">
     <DropdownMenuTrigger class="button trigger" :aria-label="label">
       <slot />
       <svg class="chevron" viewBox="0 0 10 10" width="10" height="10" aria-hidden="true">
@@ -36,6 +36,7 @@ const emit = defineEmits<{ choose: [value: string] }>();
     <DropdownMenuPortal>
       <DropdownMenuContent class="menu" align="start" :side-offset="4" :collision-padding="8">
         <p class="menu-title small secondary">{{ title }}</p>
+        <slot name="search" />
         <DropdownMenuRadioGroup :model-value="selected" @update:model-value="(value) => emit('choose', String(value))">
           <DropdownMenuRadioItem v-for="choice in choices" :key="choice.value" class="menu-item" :value="choice.value">
             <span class="tick"><DropdownMenuItemIndicator>✓</DropdownMenuItemIndicator></span>

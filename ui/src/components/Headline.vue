@@ -19,6 +19,7 @@ const sentence = computed(() => {
   const { value: view } = network.view;
   if (view === null) return '';
   if (network.isLoading.value && page.pastMs !== null) return `Loading ${formatTimeOfDay(page.pastMs)} ...`;
+  if (network.outdatedFor.value !== null) return `The state is unknown since ${formatTimeOfDay(view.readAtMs)}.`;
   const nodes = [...view.nodes.values()].map(({ node }) => node);
   if (page.namespace !== null && isWell.value && !isTelemetryOnly.value)
     return props.workloadCount === 0
@@ -39,7 +40,7 @@ const elsewhere = computed(() => {
     ? ''
     : ` (${formatCount(others.length)} more ${others.length === 1 ? 'incident' : 'incidents'})`;
 });
-const isShown = computed(() => isWell.value || network.isLoading.value);
+const isShown = computed(() => isWell.value || network.isLoading.value || network.outdatedFor.value !== null);
 const age = sampledOn([network.nowMs, () => page.pastMs], () => {
   const { value: view } = network.view;
   const seconds = view === null ? null : newestAgeSeconds(view, network.shownMs.value);

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** The machines: a list of a small network, and a map or on request a list of a large network. */
-import { computed, useTemplateRef } from 'vue';
+import { computed, defineAsyncComponent, useTemplateRef } from 'vue';
 import { isExpected, printable } from '@starling/contract';
-import { formatCount, printedUnit } from '../domain/format.js';
+import { formatCount } from '../domain/format.js';
 import type { ViewName } from '../domain/page-url.js';
 import { maxOverviewNodes } from '../domain/vitals.js';
 import { useNetwork } from '../stores/network.js';
@@ -11,6 +11,8 @@ import ChoiceMenu from './ChoiceMenu.vue';
 import MixedVersions from './MixedVersions.vue';
 import NodeMap from './NodeMap.vue';
 import NodeTable from './NodeTable.vue';
+
+const MetricMenu = defineAsyncComponent(() => import('./MetricMenu.vue'));
 
 defineProps<{ form: ViewName }>();
 const network = useNetwork();
@@ -22,12 +24,11 @@ const count = computed(() => network.view.value?.nodes.size ?? 0);
 const presence = computed(() => {
   if (page.search !== '') return `${formatCount(network.matches.value.size)} of ${formatCount(count.value)} match`;
   const nodes = [...(network.view.value?.nodes.values() ?? [])].map(({ node }) => node).filter(isExpected);
-  return `${formatCount(nodes.filter(({ state }) => state === 'alive').length)} of ${formatCount(nodes.length)} report`;
+  const share = `${formatCount(nodes.filter(({ state }) => state === 'alive').length)} of ${formatCount(nodes.length)}`;
+  const { value: age } = network.outdatedFor;
+  return age === null ? `${share} report` : `${share} were up ${age} ago`;
 });
 const labels = computed(() => network.labels.value.map((label) => ({ value: label, text: printable(label) })));
-const metrics = computed(() =>
-  network.metrics.value.map(({ id, name, title, unit }) => ({ value: id, text: title, note: printedUnit(unit, name) })),
-);
 
 defineExpose({ focus: () => list.value?.focus() });
 </script>
@@ -49,17 +50,7 @@ defineExpose({ focus: () => list.value?.focus() });
         >
           <span class="secondary">by</span> <span class="truncate">{{ printable(network.groupBy.value) }}</span>
         </ChoiceMenu>
-        <ChoiceMenu
-          v-if="form === 'map' && network.metric.value !== null"
-          label="Choose a metric"
-          title="Colour machines by"
-          :choices="metrics"
-          :selected="network.metric.value.id"
-          @choose="(id) => (page.metric = id)"
-        >
-          <span class="secondary">colour</span>
-          <span class="truncate">{{ network.metric.value.title }}</span>
-        </ChoiceMenu>
+        <MetricMenu v-if="form === 'map'" title="Colour machines by" noun="colour" />
         <button
           v-if="form === 'map' || count > maxOverviewNodes"
           type="button"

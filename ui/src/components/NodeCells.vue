@@ -2,7 +2,7 @@
 /** The cells of one group of the map. */
 import { colourAt, positionIn } from '../domain/colour-scale.js';
 import { nameOf, type ShownNode } from '../domain/network-view.js';
-import { isDown, stateText } from '../domain/node-state.js';
+import { isDown } from '../domain/node-state.js';
 import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
 
@@ -55,7 +55,7 @@ function markOf(node: ShownNode) {
       :data-node-name="node.name"
       :data-state="node.state"
       :aria-pressed="node.id === page.node"
-      :aria-label="`${nameIn(node)}, ${stateText(node)}${markOf(node) === '' || node.state !== 'alive' ? '' : ', needs attention'}`"
+      :aria-label="`${nameIn(node)}, ${network.stateTextOf(node)}${markOf(node) === '' || node.state !== 'alive' ? '' : ', needs attention'}`"
       :tabindex="node.id === tabStop ? 0 : -1"
       v-text="markOf(node)"
     />

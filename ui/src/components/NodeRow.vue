@@ -3,7 +3,7 @@
 import type { Finding } from '@starling/contract';
 import type { Trend } from '../domain/machine-summary.js';
 import type { ShownNode } from '../domain/network-view.js';
-import { isDown, stateText } from '../domain/node-state.js';
+import { isDown } from '../domain/node-state.js';
 import NodeName from './NodeName.vue';
 import SeverityIcon from './SeverityIcon.vue';
 import StateIcon from './StateIcon.vue';
@@ -28,6 +28,8 @@ defineProps<{
   /** See `nameOf`. */
   name: string;
   address: string;
+  /** The state in words. */
+  state: string;
   /** The severity of the node's worst problem; null if the node has no problem. */
   severity: Finding['severity'] | null;
   /** The problem text, including the measured values. */
@@ -55,10 +57,10 @@ const emit = defineEmits<{ select: [] }>();
     :data-state="node.state"
     @click.exact="emit('select')"
   >
-    <td :title="details || stateText(node)">
+    <td :title="details || state">
       <SeverityIcon v-if="node.state === 'alive' && severity !== null" :severity="severity" />
       <StateIcon v-else :state="node.state" />
-      <span class="visually-hidden">{{ stateText(node) }}{{ severity === null ? '' : ', needs attention' }}</span>
+      <span class="visually-hidden">{{ state }}{{ severity === null ? '' : ', needs attention' }}</span>
     </td>
     <td class="truncate">
       <a data-row-link class="name" :href="address" :tabindex="tabStop ? 0 : -1" :aria-label="name" @click.exact.prevent

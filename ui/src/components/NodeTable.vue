@@ -106,7 +106,11 @@ const newestRows = computed(() => {
     ...summaryFieldsOf(row),
     silence: describeMachineSilence(silences.value, row.known.node),
     gauges: gaugesOf(row),
-    lastSeen: row.known.node.state !== 'alive' ? formatSpan(ageSeconds(row.known, nowMs)) : null,
+    state: network.stateTextOf(row.known.node),
+    lastSeen:
+      row.known.node.state !== 'alive' || network.outdatedFor.value !== null
+        ? formatSpan(ageSeconds(row.known, nowMs))
+        : null,
   }));
 });
 

@@ -158,7 +158,12 @@ defineExpose({
       <MachinesPanel v-if="areMachinesWide" ref="machinesPanel" :form="machinesForm" />
       <PastUsage v-if="page.pastMs !== null" />
       <DependencyPicture v-if="isPictureFirst && map.arrows.length > 0" :map="map" :rows="services.rows.value" />
-      <ServiceList v-if="hasList" :rows="rows" :caveats="services.caveats.value" :is-stale="services.isStale.value" />
+      <ServiceList
+        v-if="hasList"
+        :rows="rows"
+        :caveats="services.caveats.value"
+        :is-stale="services.isStale.value || network.outdatedFor.value !== null"
+      />
       <SearchResults v-if="page.search !== ''" />
       <DependencyPicture v-if="!isPictureFirst && map.arrows.length > 0" :map="map" :rows="services.rows.value" />
     </div>

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Tells the user about a problem with the connection or the page: in place of the network before there is any data, above it later. */
-import { computed } from 'vue';
+import { computed, watchEffect } from 'vue';
 import { describeTelemetryOnly, differenceTexts, disagreementText, fallbackText } from '@starling/contract';
 import { alternatives } from '../domain/targets.js';
 import { formatSince, formatTimeOfDay } from '../domain/format.js';
@@ -51,6 +51,11 @@ const detail = computed(() => {
   return `${text} Any other machine can answer: run "starling status" there, or add it to STARLING_GATEWAY_TARGETS.`;
 });
 
+watchEffect(() => {
+  const isOutdated = network.outdatedFor.value !== null || network.failures.value !== null;
+  document.documentElement.classList.toggle('has-old-data', isOutdated);
+});
+
 const titles = {
   connecting: 'Connecting',
   live: '',
@@ -92,13 +97,23 @@ const titles = {
       </button>
     </template>
   </Notice>
-  <p v-else-if="status.detail !== null" class="controls line" :class="status.state">
+  <p v-else-if="status.detail !== null" class="controls line pinned" :class="status.state" data-testid="outdated">
     <span>{{ detail }}</span>
     <button v-for="{ name } in others" :key="name" type="button" class="button" @click="network.showViewOf(name)">
       View from {{ name }}
     </button>
   </p>
+  <p v-else-if="network.failures.value !== null" class="controls line pinned stale" data-testid="outdated">
+    {{ network.failures.value }}
+  </p>
 </template>
+
+<style>
+/* Green says that something works now, which old data cannot say. */
+.has-old-data main {
+  --alive: var(--text-muted);
+}
+</style>
 
 <style scoped>
 .line {
@@ -108,6 +123,12 @@ const titles = {
   padding: 4px 16px;
   border-bottom: 1px solid var(--border);
   background: var(--surface);
+}
+/* The reason for old data stays in view for as long as that data does. */
+.pinned {
+  position: sticky;
+  top: 0;
+  z-index: 5;
 }
 details.line {
   padding-block: 10px;

@@ -30,6 +30,11 @@ defineExpose({ focusSearch: () => searchField.value?.select() });
 
 const live = computed(() => {
   const { state, detail } = network.status.value;
+  const { value: failures } = network.failures;
+  const isLive = page.pastMs === null && state === 'live';
+  if (isLive && failures !== null) return { state: 'stale', text: 'partly old', title: failures };
+  if (isLive && page.isPaused && page.hasGraph)
+    return { state: 'stale', text: 'graph paused', title: 'The values in the graph stand still. Press p to resume.' };
   if (page.pastMs === null)
     return { state, text: state.replace('-', ' '), title: detail ?? 'Updates arrive continuously' };
   if (network.isLoading.value) return { state: 'past', text: 'loading', title: 'The past state is being loaded' };
@@ -40,7 +45,9 @@ const live = computed(() => {
 const choices = computed(() =>
   network.targets.value.map(({ name, state }, i) => {
     // The last view may still have the unreachable node as alive.
-    const isUnknown = name === network.target.value && network.status.value.state === 'unreachable';
+    const isUnknown =
+      network.outdatedFor.value !== null ||
+      (name === network.target.value && network.status.value.state === 'unreachable');
     const note = name === network.fallback.value?.shown ? 'shown now' : i === 0 ? 'default' : null;
     return { value: name, text: name, state: isUnknown ? null : state, ...(note === null ? {} : { note }) };
   }),

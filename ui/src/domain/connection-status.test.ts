@@ -4,6 +4,7 @@ import { connectionStatus, type ConnectionFacts } from './connection-status.js';
 const facts: ConnectionFacts = {
   stream: 'open',
   gatewayError: null,
+  hasGatewayAnswered: false,
   upstream: null,
   from: 'node-3',
   isTarget: true,
@@ -19,8 +20,14 @@ describe('connectionStatus', () => {
     expect(connectionStatus(facts)).toEqual({ state: 'live', detail: null });
     expect(connectionStatus({ ...facts, nowMs: 14_000 })).toEqual({
       state: 'stale',
-      detail: 'node-3 is not sending updates. The data shown is 4.0 s old.',
+      detail: 'No updates arrive from the gateway. The data shown is 4.0 s old.',
     });
+  });
+
+  it('names the node only after the gateway has answered, because a frozen gateway is silent too', () => {
+    const silent = { ...facts, nowMs: 14_000 };
+    expect(connectionStatus({ ...silent, hasGatewayAnswered: true }).detail).toMatch(/no updates of node-3 arrive/);
+    expect(connectionStatus({ ...silent, gatewayError: 'It does not answer.' }).detail).toMatch(/^It does not answer/);
   });
 
   it('is cut off while updates arrive from a node without connections', () => {

@@ -12,6 +12,8 @@ export interface ConnectionFacts {
   readonly stream: StreamState;
   /** Why the last request to the gateway failed; null if the gateway answered it. */
   readonly gatewayError: string | null;
+  /** Whether the gateway has answered a request since the open stream fell silent. */
+  readonly hasGatewayAnswered: boolean;
   readonly upstream: UpstreamStatus | null;
   /** Name of the node whose view is shown. */
   readonly from: string;
@@ -40,6 +42,12 @@ const maxStaleSeconds = 10;
 
 const refusedText =
   'The gateway answers, but the WebSocket to it does not open. If there is a proxy in front of the gateway, configure it to pass on the headers Upgrade, Connection and Host.';
+
+/** A frozen gateway is silent too, so the node is named only if the gateway answers. */
+function describeSilence({ hasGatewayAnswered, gatewayError, from }: ConnectionFacts): string {
+  if (hasGatewayAnswered) return `The gateway answers, but no updates of ${from} arrive.`;
+  return gatewayError ?? 'No updates arrive from the gateway.';
+}
 
 export function connectionStatus(facts: ConnectionFacts): ConnectionStatus {
   const { stream, upstream, from, lastUpdateMs, nowMs } = facts;
@@ -70,7 +78,7 @@ export function connectionStatus(facts: ConnectionFacts): ConnectionStatus {
   if (upstream?.state === 'unreachable')
     return problem('unreachable', `${from} has not answered since ${formatSince(Date.parse(upstream.since), nowMs)}.`);
   if (ageSeconds === null) return { state: 'connecting', detail: `Waiting for the first update from ${from}.` };
-  if (isStale) return problem('stale', `${from} is not sending updates.`);
+  if (isStale) return problem('stale', describeSilence(facts));
   if (facts.cutOffSinceMs === null) return { state: 'live', detail: null };
   const since = formatSince(facts.cutOffSinceMs, nowMs);
   const has = (end: string): boolean | undefined => facts.findings?.some(({ cause }) => cause.endsWith(end));

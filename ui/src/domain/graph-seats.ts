@@ -13,6 +13,8 @@ export interface Spot extends Point {
   /** 0 if the machine has no room for its name and value. */
   readonly labelWidth: number;
   readonly isLabelAbove: boolean;
+  /** True if tags above the machine would cover the title of its place. */
+  readonly areTagsBeside?: boolean;
 }
 
 /** The room for a machine with its name and value. */
@@ -21,6 +23,8 @@ const minLabel = { width: 68, height: 44 } as const;
 const maxLabelWidth = 170;
 /** A label reaches this far from the centre of its machine. */
 const labelReach = 46;
+/** Tags reach this far from the centre of their machine. */
+const tagReach = 23;
 const maxRingSeats = 13;
 const goldenAngle = Math.PI * (3 - Math.sqrt(5));
 
@@ -57,7 +61,8 @@ export function seatsInCard(count: number, area: Area): Spot[] {
   const ring = count <= maxRingSeats ? seatsOnRing(count, area) : [];
   // A small place accepts shorter names on its ring, because the spare seat would take a whole row of a honeycomb.
   const wantedWidth = Math.min((count <= 6 ? 0.72 : 0.85) * seatSize.width, honeycomb[0]?.labelWidth ?? 0);
-  return (ring[0]?.labelWidth ?? 0) >= Math.max(minLabel.width, wantedWidth) ? ring : honeycomb;
+  const seats = (ring[0]?.labelWidth ?? 0) >= Math.max(minLabel.width, wantedWidth) ? ring : honeycomb;
+  return seats.map((seat) => ({ ...seat, areTagsBeside: !seat.isLabelAbove && seat.y - area.top < tagReach }));
 }
 
 /** The labels point outwards. The last seat, which is the spare seat, is in the centre. */

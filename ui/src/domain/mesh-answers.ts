@@ -74,9 +74,14 @@ function describeTransports({ attachments, links }: Mesh, view: NetworkView): st
   return [isComplete ? 'All connections use QUIC.' : 'All known connections use QUIC.'];
 }
 
-/** Returns a text such as `QUIC, 12 ms`. A node without an attachment measures no links, and may use TCP. */
+/**
+ * Returns a text such as `QUIC, process replies in 12 ms`. That time includes both processes, so it is longer than the metric
+ * "Round trip". A node without an attachment measures no links, and may use TCP.
+ */
 export function describeLink({ from, to, roundTripSeconds, fault, tcpReason }: MeshLink, mesh: Mesh): string {
   const { number, unit } = formatRoundTrip(roundTripSeconds);
   const quic = mesh.attachments.has(from) && mesh.attachments.has(to) ? 'QUIC, ' : '';
-  return fault ?? `${tcpReason === null ? quic : `TCP (${tcpReasonTexts[tcpReason]}), `}${number} ${unit}`;
+  return (
+    fault ?? `${tcpReason === null ? quic : `TCP (${tcpReasonTexts[tcpReason]}), `}process replies in ${number} ${unit}`
+  );
 }

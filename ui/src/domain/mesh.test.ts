@@ -144,11 +144,16 @@ describe('a connection to a node without an attachment', () => {
     const view = viewOfSnapshot(snapshotOf([nodeOf(0), nodeOf(1)]), 0);
     const reports = [{ id: idOf(1), peers: [peerOf(0, { tcpReason: 'udp-unanswered' })] }];
     const mesh = meshOf({ view, reports, sides: [], gossiped: null });
-    expect(mesh.links.map((link) => describeLink(link, mesh))).toEqual(['TCP (UDP gets no answer), 1 ms']);
+    expect(mesh.links.map((link) => describeLink(link, mesh))).toEqual([
+      'TCP (UDP gets no answer), process replies in 1 ms',
+    ]);
   });
 
   it('is not called QUIC', () => {
     const { mesh } = setUp('aaa', { attachments: [{}, {}, null], peers: { 0: [1], 2: [0] } });
-    expect(mesh.links.map((link) => describeLink(link, mesh))).toEqual(['QUIC, 1 ms', '1 ms']);
+    expect(mesh.links.map((link) => describeLink(link, mesh))).toEqual([
+      'QUIC, process replies in 1 ms',
+      'process replies in 1 ms',
+    ]);
   });
 });

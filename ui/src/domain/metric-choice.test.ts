@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { chooseMetric, metricsOf, shownMetric, tellingMetric } from './metric-choice.js';
+import { chooseMetric, metricsOf, offeredMetrics, shownMetric } from './metric-choice.js';
 import { viewOfSnapshot } from './network-view.js';
 import { metricOf, nodeOf, snapshotOf } from './sample-network.fixture.js';
 
@@ -34,13 +34,26 @@ it('selects the wanted metric, else CPU, else the first gauge', () => {
   expect(chooseMetric([], null)).toBeNull();
 });
 
-it('prefers a metric that tells the nodes apart: that of a condition, or the first whose values differ', () => {
-  const values = (cpu: number, memory: number, io: number) => ({ cpu, memory, 'starling.pressure.io.some': io });
-  const nodes = [nodeOf(0, { values: values(0.5, 0.1, 0) }), nodeOf(1, { values: values(0.5, 0.3, 1) })];
-  const telling = (...more: typeof nodes) => tellingMetric(viewOfSnapshot(snapshotOf([...nodes, ...more]), 0));
-  expect(telling()).toBe('memory');
-  const condition = { id: 'io-pressure', severity: 'warning', since: '', value: 1, threshold: 0.5, text: '' } as const;
-  const waiting = { ...condition, metric: 'starling.pressure.disk' };
-  expect(telling(nodeOf(2, { conditions: [waiting], values: values(0.5, 0.1, 1) }))).toBe('starling.pressure.io.some');
-  expect(tellingMetric(viewOfSnapshot(snapshotOf(nodes.slice(0, 1)), 0))).toBeNull();
+it('has the same default in whatever order the metrics arrive', () => {
+  const metrics = [shown('b'), shown('a'), shown('c')];
+  expect([metrics, metrics.toReversed()].map((one) => chooseMetric(one, null)?.id)).toEqual(['a', 'a']);
+});
+
+it('offers a few useful metrics with the chosen one, and finds the others by their words', () => {
+  const names = [
+    'starling.system.info',
+    'system.memory.utilization',
+    'shop.memory',
+    'system.cpu.utilization',
+    'orders',
+  ];
+  const offered = (search: string): string[] =>
+    offeredMetrics(
+      names.map((name) => shown(name)),
+      'orders',
+      search,
+    ).map(({ id }) => id);
+  expect(offered('')).toEqual(['system.cpu.utilization', 'system.memory.utilization', 'orders']);
+  expect(offered('MEMORY')).toEqual(['system.memory.utilization', 'shop.memory']);
+  expect(offered('info')).toEqual([]);
 });

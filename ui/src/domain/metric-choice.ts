@@ -1,6 +1,7 @@
 /** The metrics that nodes report, and the metric that colours the nodes. */
 import type { MetricInfo } from '@starling/contract';
 import { metricTitle } from './format.js';
+import { hasWords } from './incident-text.js';
 import type { NetworkView } from './network-view.js';
 
 /** A metric as the page shows it. */
@@ -13,15 +14,20 @@ export interface ShownMetric {
   readonly type: MetricInfo['type'];
 }
 
-/** Shown by default, the first that is available. */
-const preferred = [
+/** The menu offers these metrics before any search. The default is the first of them in the network. */
+const useful = [
   'system.cpu.utilization',
-  'process.cpu.utilization',
+  'system.memory.utilization',
+  'system.filesystem.utilization{system.filesystem.mountpoint="/"}',
   'container.cpu.utilization',
   'process.memory.usage',
+  'starling.network.round_trip',
+  'starling.network.loss_ratio',
 ];
-/** Lower values are noise: one percent of a core, of a disk or of the time. */
-const minTelling = 0.01;
+/** The members describe themselves with these metrics, whose values say nothing. */
+const descriptive = ['starling.source.unmeasured', 'starling.system.info'];
+const maxOffered = 6;
+const maxFound = 30;
 /** Metrics to choose from. */
 const maxChoices = 500;
 
@@ -38,30 +44,24 @@ export function metricsOf(definitions: NetworkView['metrics']): ShownMetric[] {
 
 /** The wanted metric or the default; null when no node reports any. */
 export function chooseMetric(metrics: readonly ShownMetric[], wanted: string | null): ShownMetric | null {
-  for (const id of [wanted, ...preferred]) {
+  for (const id of [wanted, ...useful]) {
     const found = metrics.find((metric) => metric.id === id);
     if (found !== undefined) return found;
   }
-  return metrics.find((metric) => metric.type === 'gauge') ?? metrics[0] ?? null;
+  const sorted = metrics.toSorted((a, b) => (a.id < b.id ? -1 : 1));
+  return sorted.find((metric) => metric.type === 'gauge') ?? sorted[0] ?? null;
 }
 
-/**
- * The main metric that tells the nodes apart best: the metric of a condition, otherwise the first whose values differ
- * clearly. On one laptop, all nodes share the CPU, so only the values of their processes differ. Pressure is left out:
- * for a moment it differs between any two nodes.
- */
-export function tellingMetric({ nodes, metrics }: NetworkView): string | null {
-  const known = [...nodes.values()].filter(({ node }) => node.state === 'alive');
-  for (const { node, readings } of known)
-    for (const { metric = '' } of node.conditions ?? [])
-      if (readings.has(drawnMetric(metric))) return drawnMetric(metric);
-  const lasting = [...metrics.keys()].filter((id) => !id.startsWith('starling.pressure.'));
-  const differs = lasting.find((id) => {
-    const values = known.flatMap(({ readings }) => readings.get(id) ?? []).sort((a, b) => a - b);
-    const [low = 0, high = 0] = [values[Math.floor(values.length * 0.05)], values[Math.floor(values.length * 0.95)]];
-    return values.length > 1 && high > minTelling && high - low >= high / 2;
-  });
-  return differs ?? null;
+/** Returns a few useful metrics with the chosen one, or the metrics that have all words of a search. */
+export function offeredMetrics(metrics: readonly ShownMetric[], chosen: string, search: string): ShownMetric[] {
+  if (search.trim() !== '')
+    return metrics
+      .filter(({ id, name, title }) => !descriptive.includes(name) && hasWords(`${title} ${id}`, search))
+      .sort((a, b) => Number(useful.includes(b.id)) - Number(useful.includes(a.id)) || a.title.localeCompare(b.title))
+      .slice(0, maxFound);
+  const few = useful.flatMap((id) => metrics.filter((metric) => metric.id === id));
+  const first = (few.length > 0 ? few : metrics).slice(0, maxOffered);
+  return [...new Set([...first, ...metrics.filter(({ id }) => id === chosen)])];
 }
 
 /** Returns the metric that stands for a rule's metric. Nodes publish the pressure on busy disks only during a condition. */

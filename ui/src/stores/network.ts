@@ -23,6 +23,8 @@ import { fetchGateway, fetchNodesAt, noAnswerText } from '../api/rest.js';
 import { openStream, type Stream } from '../api/stream.js';
 import { attentionOf, type AttentionItem } from '../domain/attention.js';
 import { connectionStatus, type ConnectionStatus, type StreamState } from '../domain/connection-status.js';
+import { describeFailures } from '../domain/failed-requests.js';
+import { formatSpan } from '../domain/format.js';
 import {
   ageSeconds,
   cutOffSinceMs,
@@ -31,18 +33,22 @@ import {
   viewOfSnapshot,
   viewWithChanges,
   type NetworkView,
+  type ShownNode,
 } from '../domain/network-view.js';
 import type { DatedIncident } from '../domain/logged-incidents.js';
 import { usefulLabels } from '../domain/node-groups.js';
 import { matcher } from '../domain/node-rows.js';
+import { stateText } from '../domain/node-state.js';
 import { listTargets, type TargetOption } from '../domain/targets.js';
 import { emptyTimeline, withEvents, withSnapshotEvents, type Timeline } from '../domain/timeline.js';
 import { repeatsIncident, timelineEntries, type TimelineEntry } from '../domain/timeline-entries.js';
 import { ViewHistory } from '../domain/view-history.js';
 import { pageTimeMs, useClock } from './clock.js';
 import { useColourMetric, type ColourMetric } from './colour-metric.js';
+import { useFailedRequests } from './failed-requests.js';
 import { useEvents, useIncidentLog } from './incident-log.js';
 import { usePage } from './page.js';
+import { usePoll } from './poll.js';
 import { useRequest } from './request.js';
 
 export interface Network extends ColourMetric {
@@ -64,6 +70,12 @@ export interface Network extends ColourMetric {
   /** The nodes whose view the gateway can show; the designated one is the first. */
   readonly targets: ComputedRef<readonly TargetOption[]>;
   readonly status: ComputedRef<ConnectionStatus>;
+  /** The age of the shown view as a text, while that view should be live but no updates arrive; otherwise null. */
+  readonly outdatedFor: ComputedRef<string | null>;
+  /** Names the parts of the page whose requests fail although updates arrive; null if there are none. */
+  readonly failures: ComputedRef<string | null>;
+  /** Returns the state of a node in words. An outdated view does not say that a node reports. */
+  readonly stateTextOf: (node: ShownNode) => string;
   /** Name of the node whose view is shown. */
   readonly fromName: ComputedRef<string>;
   /** The noun that fits all shown members, such as `machine` or `pod`, and that noun at the start of a title. */
@@ -107,6 +119,8 @@ export interface Network extends ColourMetric {
   /** Whether the node that is shown can answer requests. */
   readonly isConnected: ComputedRef<boolean>;
 }
+
+const probeIntervalMs = 5_000;
 
 const key: InjectionKey<Network> = Symbol('network');
 
@@ -294,6 +308,40 @@ export function provideNetwork(): Network {
   const events = useEvents(newest, timeline);
   const log = useIncidentLog(newest, presentFindings, { from: '24h' });
   const memberNoun = computed(() => nounOfMembers(Array.from(view.value?.nodes.values() ?? [], ({ node }) => node)));
+  const silence = shallowRef<{ hasAnswered: boolean; error: string | null }>({ hasAnswered: false, error: null });
+  const status = computed(() =>
+    connectionStatus({
+      stream: streamState.value,
+      gatewayError: streamState.value === 'open' ? silence.value.error : gatewayError.value,
+      hasGatewayAnswered: silence.value.hasAnswered,
+      upstream: upstream.value,
+      from: fromName.value,
+      isTarget: page.from === null || gateway.value === null || targets.value.some(({ name }) => name === page.from),
+      lastUpdateMs: newest.value?.readAtMs ?? null,
+      sampleIntervalSeconds: newest.value?.sampleIntervalSeconds ?? 1,
+      nowMs: nowMs.value,
+      cutOffSinceMs: newest.value === null ? null : cutOffSinceMs(newest.value),
+      findings: newest.value?.findings,
+    }),
+  );
+  // A frozen gateway keeps its stream open, so only a request tells a silent gateway from a silent node.
+  const isSilent = computed(() => status.value.state === 'stale');
+  const probe = usePoll({
+    wanted: () => (isSilent.value ? 'status' : null),
+    intervalMs: () => probeIntervalMs,
+    request: () => fetchGateway(),
+  });
+  watch(
+    [probe.answer, probe.error],
+    ([answer, error]) => (silence.value = { hasAnswered: answer !== null && error === null, error }),
+  );
+  const isOutdated = computed(
+    () => page.pastMs === null && status.value.detail !== null && status.value.state !== 'cut-off',
+  );
+  const outdatedFor = computed(() =>
+    isOutdated.value && newest.value ? formatSpan(Math.max(0, nowMs.value - newest.value.readAtMs) / 1_000) : null,
+  );
+  const failedRequests = useFailedRequests().bySender;
   const network: Network = {
     view,
     memberNoun,
@@ -314,20 +362,14 @@ export function provideNetwork(): Network {
       );
     }),
     targets,
-    status: computed(() =>
-      connectionStatus({
-        stream: streamState.value,
-        gatewayError: gatewayError.value,
-        upstream: upstream.value,
-        from: fromName.value,
-        isTarget: page.from === null || gateway.value === null || targets.value.some(({ name }) => name === page.from),
-        lastUpdateMs: newest.value?.readAtMs ?? null,
-        sampleIntervalSeconds: newest.value?.sampleIntervalSeconds ?? 1,
-        nowMs: nowMs.value,
-        cutOffSinceMs: newest.value === null ? null : cutOffSinceMs(newest.value),
-        findings: newest.value?.findings,
-      }),
+    status,
+    outdatedFor,
+    failures: computed(() =>
+      isOutdated.value || failedRequests.size === 0
+        ? null
+        : describeFailures([...failedRequests.values()], nowMs.value),
     ),
+    stateTextOf: (node) => (node.state === 'alive' && isOutdated.value ? 'state unknown' : stateText(node)),
     fromName,
     isTelemetryOnly: computed(() => newest.value?.asOf.isTelemetryOnly === true),
     isOneHost: computed(() => newest.value?.nodes.size === 1),

@@ -1,9 +1,10 @@
 /** Everything about the selected node, requested whenever the stream shows a new record of it. */
-import { computed, shallowRef, watch, type ComputedRef, type ShallowRef } from 'vue';
+import { computed, shallowRef, watch, type ComputedRef, type Ref } from 'vue';
 import type { NodeDetail } from '@starling/contract';
-import { fetchNode } from '../api/rest.js';
+import { fetchNode, isNotFound } from '../api/rest.js';
 import { readingsOf, type KnownNode, type NetworkView } from '../domain/network-view.js';
 import { pageTimeMs } from './clock.js';
+import { useRequestOutcomes } from './failed-requests.js';
 import { useNetwork } from './network.js';
 import { usePage } from './page.js';
 
@@ -17,12 +18,15 @@ export interface NodeDetails {
   /** Null before the first answer, and while the page looks back. */
   readonly detail: ComputedRef<DetailedNode | null>;
   /** The newest details, also while the page looks back. */
-  readonly newest: Readonly<ShallowRef<DetailedNode | null>>;
+  readonly newest: Readonly<Ref<DetailedNode | null>>;
   /** Requests the newest values. @throws GatewayApiError */
   readonly refresh: () => Promise<DetailedNode>;
 }
 
-export function useNodeDetail(nodeId: string): NodeDetails {
+const retryMs = 5_000;
+
+/** @param minIntervalMs returns how old the details must be for a new record to cause a request */
+export function useNodeDetail(nodeId: string, minIntervalMs: () => number): NodeDetails {
   const network = useNetwork();
   const page = usePage();
   const newest = shallowRef<DetailedNode | null>(null);
@@ -45,10 +49,23 @@ export function useNodeDetail(nodeId: string): NodeDetails {
     const node = network.newest.value?.nodes.get(nodeId)?.node;
     return node && `${node.incarnation}:${node.sequence}:${node.state}`;
   };
-  // The connection status reports a gateway that does not answer.
-  const refreshIgnoringErrors = (): void => void refresh().catch(() => undefined);
-  watch([record, () => page.from], refreshIgnoringErrors, { immediate: true });
-  // A reconnection repeats the request, because a failed node publishes no further record.
-  watch(network.isConnected, (isBack) => isBack && refreshIgnoringErrors());
+  const outcomes = useRequestOutcomes();
+  let retryAtMs = Number.POSITIVE_INFINITY;
+  const update = (): void => {
+    retryAtMs = Number.POSITIVE_INFINITY;
+    refresh().then(outcomes.onAnswer, (error: unknown) => {
+      outcomes.onError(error);
+      if (!isNotFound(error)) retryAtMs = pageTimeMs() + retryMs;
+    });
+  };
+  watch(() => page.from, update, { immediate: true });
+  watch(record, () => {
+    const { node, readAtMs = 0 } = newest.value ?? {};
+    const isSameState = node?.state === network.newest.value?.nodes.get(nodeId)?.node.state;
+    if (!isSameState || pageTimeMs() - readAtMs >= minIntervalMs()) update();
+  });
+  // A reconnection or an error repeats the request, because a failed node publishes no further record.
+  watch(network.nowMs, (nowMs) => nowMs >= retryAtMs && network.isConnected.value && update());
+  watch(network.isConnected, (isBack) => isBack && update());
   return { newest, detail: computed(() => (page.pastMs === null ? newest.value : null)), refresh };
 }

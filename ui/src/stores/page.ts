@@ -119,6 +119,8 @@ export const usePage = defineStore('page', () => {
     searchFor: (search: string) => (state.value = opening({ search })),
     /** True while the user has stopped the picture of the gossip. */
     isPaused: ref(false),
+    /** A pause stops only the graph, so it has no effect on a page without the graph. */
+    hasGraph: ref(false),
     metric: field('metric'),
     search: field('search'),
     from: field('from'),

@@ -1,4 +1,5 @@
 import { onScopeDispose, shallowRef, watch, type ShallowRef } from 'vue';
+import { useRequestOutcomes } from './failed-requests.js';
 import { usePage } from './page.js';
 
 export interface PollOptions<Answer> {
@@ -23,6 +24,7 @@ export function usePoll<Answer>({ wanted, intervalMs, request }: PollOptions<Ans
   const page = usePage();
   const answer = shallowRef<Answer | null>(null);
   const error = shallowRef<string | null>(null);
+  const outcomes = useRequestOutcomes();
   let timer: ReturnType<typeof setTimeout> | undefined;
   let run = 0;
 
@@ -33,10 +35,12 @@ export function usePoll<Answer>({ wanted, intervalMs, request }: PollOptions<Ans
         const received = await request(answer.value);
         if (own !== run) return;
         [answer.value, error.value, pauseMs] = [received, null, intervalMs(count, received)];
+        outcomes.onAnswer();
       }
     } catch (cause) {
       if (own !== run) return;
       error.value = (cause as Error).message;
+      outcomes.onError(cause);
     }
     timer = setTimeout(() => void send(own, count + 1), pauseMs);
   };
@@ -50,8 +54,9 @@ export function usePoll<Answer>({ wanted, intervalMs, request }: PollOptions<Ans
     ([now]) => {
       stop();
       error.value = null;
-      if (now === null) answer.value = null;
-      else void send(run, 1);
+      if (now !== null) return void send(run, 1);
+      answer.value = null;
+      outcomes.forget();
     },
     { immediate: true },
   );

@@ -6,6 +6,7 @@ import { defineStore } from 'pinia';
 import { onScopeDispose, shallowRef, watch } from 'vue';
 import { useEventListener } from '@vueuse/core';
 import { pageTimeMs } from './clock.js';
+import { useRequestOutcomes } from './failed-requests.js';
 import { usePage } from './page.js';
 import type { Poll } from './poll.js';
 
@@ -44,6 +45,7 @@ export function useQuestions<Answer>(options: QuestionOptions<Answer>): Poll<Ans
   const { tryTake } = useQuota();
   const answer = shallowRef<Answer | null>(null);
   const error = shallowRef<string | null>(null);
+  const outcomes = useRequestOutcomes();
   let timer: ReturnType<typeof setTimeout> | undefined;
   /** Infinity while a request is under way. */
   let dueAtMs = 0;
@@ -60,10 +62,12 @@ export function useQuestions<Answer>(options: QuestionOptions<Answer>): Poll<Ans
       if (own !== run) return;
       answer.value = received;
       error.value = null;
+      outcomes.onAnswer();
       pauseMs = intervalMs(received);
     } catch (cause) {
       if (own !== run) return;
       error.value = (cause as Error).message;
+      outcomes.onError(cause);
     }
     dueAtMs = pageTimeMs() + pauseMs;
     sendWhenDue();
@@ -81,13 +85,14 @@ export function useQuestions<Answer>(options: QuestionOptions<Answer>): Poll<Ans
     () => {
       run += 1;
       dueAtMs = 0;
+      outcomes.forget();
       answer.value = null;
       error.value = null;
       sendWhenDue();
     },
     { immediate: true },
   );
-  watch(isOnScreen, sendWhenDue);
+  watch(isOnScreen, (isSeen) => (isSeen ? sendWhenDue() : outcomes.onIdle()));
   useEventListener(document, 'visibilitychange', sendWhenDue);
   onScopeDispose(() => {
     run += 1;

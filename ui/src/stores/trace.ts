@@ -3,8 +3,11 @@ import { computed, type ComputedRef, type Ref, shallowRef, watch } from 'vue';
 import { useIdle } from '@vueuse/core';
 import { isProgram } from '@starling/contract';
 import { fetchTrace } from '../api/rest.js';
+import { formatSpan } from '../domain/format.js';
 import { countOthers, describeTrace, type Trace } from '../domain/spread.js';
 import { nameOf } from '../domain/network-view.js';
+import { isDown } from '../domain/node-state.js';
+import { pageTimeMs } from './clock.js';
 import { useNetwork } from './network.js';
 import { usePage } from './page.js';
 import { usePoll } from './poll.js';
@@ -29,16 +32,10 @@ export function useTrace(origin: () => string | null = () => null): ShownTrace {
   const network = useNetwork();
   const page = usePage();
   const { idle } = useIdle(unattendedAfterMs);
-  const trace = shallowRef<Trace | null>(null);
+  const received = shallowRef<{ readonly trace: Trace; readonly atMs: number } | null>(null);
   const members = computed(() =>
     [...(network.newest.value?.nodes.values() ?? [])].flatMap(({ node }) => (node.state === 'left' ? [] : node)),
   );
-  // A program of 0.9.0 takes no part in a trace, and so must not count as unreached.
-  const nodes = computed(() => {
-    const { origin: signer, arrivals = [], unreported = [] } = trace.value ?? {};
-    const participants = new Set([signer, ...arrivals.map(({ node }) => node), ...unreported]);
-    return members.value.filter((node) => !isProgram(node) || participants.has(node.id));
-  });
   const { answer, error } = usePoll({
     wanted: () =>
       page.pastMs === null && !page.isPaused && members.value.length > 1 ? `${origin()} ${idle.value}` : null,
@@ -52,20 +49,40 @@ export function useTrace(origin: () => string | null = () => null): ShownTrace {
       response: await fetchTrace(origin(), page.from),
     }),
   });
+  /** A trace is shown only while it may still be true: all its members are there, and no newer trace is withheld. */
+  const trace = computed(() => {
+    const latest = received.value?.trace;
+    if (latest === undefined || error.value !== null || network.outdatedFor.value !== null) return null;
+    const isThere = (id: string): boolean => !isDown(network.newest.value?.nodes.get(id)?.node.state ?? 'left');
+    return isThere(latest.origin) && latest.arrivals.every(({ node }) => isThere(node)) ? latest : null;
+  });
+  // A program of 0.9.0 takes no part in a trace, and so must not count as unreached.
+  const nodes = computed(() => {
+    const { origin: signer, arrivals = [], unreported = [] } = trace.value ?? {};
+    const participants = new Set([signer, ...arrivals.map(({ node }) => node), ...unreported]);
+    return members.value.filter((node) => !isProgram(node) || participants.has(node.id));
+  });
   watch(answer, (latest) => {
     const { asOf, trace: newest } = latest?.response ?? {};
-    const isRecent = newest && Date.parse(asOf?.time ?? '') - Date.parse(newest.time) < maxAgeMs;
-    if (latest !== null && newest?.id !== trace.value?.id) trace.value = isRecent ? newest : null;
+    const ageMs = Date.parse(asOf?.time ?? '') - Date.parse(newest?.time ?? '');
+    if (latest === null) return;
+    if (!newest || !(ageMs < maxAgeMs)) received.value = null;
+    else if (newest.id !== received.value?.trace.id) received.value = { trace: newest, atMs: pageTimeMs() - ageMs };
   });
   watch(
     () => page.pastMs === null,
-    () => (trace.value = null),
+    () => (received.value = null),
   );
   const sentence = computed(() => {
     const { value: view } = network.newest;
     if (page.pastMs !== null) return 'The gossip of the past is not recorded.';
-    if (trace.value !== null && view !== null)
-      return describeTrace(trace.value, nameOf(view, trace.value.origin), nodes.value);
+    if (network.outdatedFor.value !== null) return `This picture is ${network.outdatedFor.value} old.`;
+    const text = trace.value && view && describeTrace(trace.value, nameOf(view, trace.value.origin), nodes.value);
+    if (page.isPaused) {
+      const age = formatSpan(Math.max(0, network.nowMs.value - (received.value?.atMs ?? 0)) / 1_000);
+      return text === null ? 'Paused.' : `Paused. Measured ${age} ago: ${text}`;
+    }
+    if (text !== null) return text;
     if (answer.value?.response.state === 'off') return `${network.fromName.value} is set not to measure the gossip.`;
     if (members.value.length <= 1) return 'The way of a record is measured as soon as there is a second member.';
     return error.value ?? 'Measuring how a record spreads ...';

@@ -32,13 +32,13 @@ beforeEach(async () => {
   vi.useFakeTimers({ now: nowMs, toFake: ['Date'] });
   vi.spyOn(process.stdout, 'write').mockImplementation((text) => (output += String(text)) !== '');
   root = await makeAuthority('CN=the authority of this gateway');
-  const { record, trust, shown, nodeId } = await createCheckInput(root);
+  const { record, trust, status, nodeId } = await createCheckInput(root);
   const nodes: NodesResponse = {
     asOf: record.asOf,
     counts: { alive: 1, suspect: 0, failed: 0, left: 0 },
     agreement: { agreeing: 1, total: 1, views: 1 },
     metrics: {},
-    nodes: [...shown],
+    nodes: [status],
   };
   const answers: Readonly<Record<string, unknown>> = {
     '/v1/nodes': nodes,

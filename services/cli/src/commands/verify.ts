@@ -78,9 +78,7 @@ export const verify = defineCommand({
       cluster,
       record,
       trust,
-      shown: [],
       status: only,
-      metrics: new Map(),
       nowMs: Date.now(),
     });
     const { verdict, checks, rootFingerprint } = verification;

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** How the machines talk: one record after the other spreads among them. The first screen and the page "Network" show it. */
-import { computed, defineAsyncComponent, useTemplateRef } from 'vue';
+import { computed, defineAsyncComponent, useTemplateRef, watchPostEffect } from 'vue';
 import { useElementSize, useWindowSize } from '@vueuse/core';
 import { formatCount } from '../../domain/format.js';
 import type { Mesh } from '../../domain/mesh.js';
@@ -30,6 +30,10 @@ const { memberNoun: noun } = network;
 const page = usePage();
 const viewport = useWindowSize();
 const count = computed(() => network.view.value?.nodes.size ?? 0);
+watchPostEffect((onCleanup) => {
+  page.hasGraph = count.value > 1;
+  onCleanup(() => (page.hasGraph = false));
+});
 
 const hasProgramNumbers = computed(() =>
   [...(network.view.value?.nodes.values() ?? [])].some(({ firstMetric }) => firstMetric !== undefined),

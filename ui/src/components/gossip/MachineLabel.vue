@@ -4,6 +4,7 @@ import { computed } from 'vue';
 import { fitName } from '../../domain/graph-scene.js';
 import type { Spot } from '../../domain/graph-seats.js';
 import { usePage } from '../../stores/page.js';
+import AlteredMark from '../machine/AlteredMark.vue';
 import type { MachineLook } from './use-machine-looks.js';
 
 const props = defineProps<{
@@ -32,7 +33,7 @@ const note = computed(() => {
 <template>
   <div
     class="machine"
-    :class="{ above: spot.isLabelAbove, chosen: isChosen }"
+    :class="{ above: spot.isLabelAbove, beside: spot.areTagsBeside, chosen: isChosen }"
     :style="{ left: `${spot.x}px`, top: `${spot.y}px`, '--gap': `${spot.radius + 4}px` }"
     :data-machine="look.name"
   >
@@ -48,6 +49,7 @@ const note = computed(() => {
     >
       <strong>{{ isChosen || !isShown ? look.name : fitName(look.name, place, spot.labelWidth) }}</strong>
       <span v-if="isShown" :class="look.style.state === 'alive' ? 'secondary' : look.style.state">{{ note }}</span>
+      <AlteredMark v-for="mark in isShown ? look.marks : []" :key="mark" :text="mark" />
     </a>
     <span v-if="traceNote !== '' || look.tags.length > 0" class="tags">
       <span v-for="tag in look.tags" :key="tag" :class="{ warning: tag === 'only way' }">{{ tag }}</span>
@@ -78,13 +80,16 @@ const note = computed(() => {
   text-decoration: none;
 }
 /* A grid would centre the lines too, but takes longer to lay out with each new value. */
-.label > * {
+.label > :not(.altered) {
   display: block;
   width: fit-content;
   margin: 0 auto;
   padding: 0 2px;
   border-radius: var(--radius);
   background: color-mix(in srgb, var(--background) 80%, transparent);
+}
+.label > .altered {
+  display: block;
 }
 strong {
   font-weight: 600;
@@ -108,6 +113,17 @@ strong {
 .above .tags {
   top: var(--gap);
   bottom: auto;
+}
+/* The tags stand on the right of the symbol, and the note of the trace on its left. */
+.beside .tags {
+  bottom: -7px;
+  left: var(--gap);
+  height: 14px;
+  transform: none;
+}
+.beside .trace {
+  position: absolute;
+  right: calc(100% + 2 * var(--gap));
 }
 .tags > * {
   padding: 0 5px;

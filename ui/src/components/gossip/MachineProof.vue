@@ -5,21 +5,22 @@ import { formatDateTime, inGroups } from '../../domain/format.js';
 import type { Mesh } from '../../domain/mesh.js';
 import { describeLink } from '../../domain/mesh-answers.js';
 import { nameOf, type NetworkView } from '../../domain/network-view.js';
-import { useNodeDetail } from '../../stores/node-detail.js';
 import { usePage } from '../../stores/page.js';
+import { useProof } from '../../stores/proof.js';
 import FactList, { type Fact } from '../machine/FactList.vue';
+import ProvenName from '../machine/ProvenName.vue';
 import VerifiedBadge from '../machine/VerifiedBadge.vue';
 
 /** The component is created anew for each node. */
 const props = defineProps<{ nodeId: string; mesh: Mesh; view: NetworkView }>();
 const emit = defineEmits<{ close: [] }>();
 const page = usePage();
-const details = useNodeDetail(props.nodeId);
+const proof = useProof(props.nodeId);
 const heading = useTemplateRef<HTMLElement>('heading');
 onMounted(() => heading.value?.focus());
 
 const identity = computed((): Fact[] => {
-  const leaf = details.newest.value?.node.certificate;
+  const leaf = proof.details.newest.value?.node.certificate;
   return [
     { term: 'Ed25519 key', text: inGroups(props.nodeId), mono: true },
     ...(leaf ? [{ term: 'Certificate', text: `valid until ${formatDateTime(leaf.notAfter)}` }] : []),
@@ -39,7 +40,7 @@ const total = computed(() => props.mesh.attachments.get(props.nodeId)?.connectio
 <template>
   <section class="panel" aria-labelledby="proof-title" data-testid="proof" @keydown.esc.prevent="emit('close')">
     <header class="panel-head">
-      <h2 id="proof-title" ref="heading" tabindex="-1">{{ nameOf(view, nodeId) }}</h2>
+      <h2 id="proof-title" ref="heading" tabindex="-1"><ProvenName :name="nameOf(view, nodeId)" :proof="proof" /></h2>
       <span class="panel-actions">
         <a :href="page.addressOf(nodeId)" @click.exact.prevent="page.node = nodeId">Its page</a>
         <button type="button" class="link" @click="emit('close')">Close</button>
@@ -47,7 +48,7 @@ const total = computed(() => props.mesh.attachments.get(props.nodeId)?.connectio
     </header>
     <div class="panel-text body">
       <FactList :facts="identity" />
-      <VerifiedBadge :node-id="nodeId" :details="details" />
+      <VerifiedBadge :proof="proof" is-in-graph />
       <ul aria-label="Connections">
         <li v-for="{ peer, text } in connections" :key="peer">
           {{ peer }} <span class="secondary">{{ text }}</span>

@@ -2,17 +2,15 @@
 /** The gossip on a page of its own, with the answers about its connections, and the measured arrivals as a table. */
 import { computed, defineAsyncComponent, ref, watch } from 'vue';
 import { compareNames } from '@starling/contract';
-import { printedUnit } from '../../domain/format.js';
 import { answersOf } from '../../domain/mesh-answers.js';
 import { nameOf } from '../../domain/network-view.js';
 import { delayText, maxReporters } from '../../domain/spread.js';
 import { useMesh } from '../../stores/mesh.js';
 import { useNetwork } from '../../stores/network.js';
-import { usePage } from '../../stores/page.js';
 import { steadyComputed } from '../../stores/steady.js';
 import { useTrace } from '../../stores/trace.js';
-import ChoiceMenu from '../ChoiceMenu.vue';
 import MetricLegend from '../MetricLegend.vue';
+import MetricMenu from '../MetricMenu.vue';
 import GossipPanel from './GossipPanel.vue';
 import ReachCurve from './ReachCurve.vue';
 
@@ -21,12 +19,8 @@ const MachineProof = defineAsyncComponent(() => import('./MachineProof.vue'));
 
 const network = useNetwork();
 const { memberNoun: noun, memberTitle } = network;
-const page = usePage();
 const { mesh, reporters } = useMesh(() => (network.view.value?.nodes.size ?? 0) > 1);
 const answers = computed(() => (mesh.value && network.view.value ? answersOf(mesh.value, network.view.value) : []));
-const metrics = computed(() =>
-  network.metrics.value.map(({ id, name, title, unit }) => ({ value: id, text: title, note: printedUnit(unit, name) })),
-);
 
 const selected = ref<string | null>(null);
 /** The element that gets the focus back when the selected machine is closed. */
@@ -72,16 +66,7 @@ const rows = computed(() => [
       @select="select"
     >
       <MetricLegend class="colours small" />
-      <ChoiceMenu
-        v-if="network.metric.value !== null"
-        label="Choose a metric"
-        :title="`Show on each ${noun}`"
-        :choices="metrics"
-        :selected="network.metric.value.id"
-        @choose="(id) => (page.metric = id)"
-      >
-        <span class="secondary">value</span> <span class="truncate">{{ network.metric.value.title }}</span>
-      </ChoiceMenu>
+      <MetricMenu :title="`Show on each ${noun}`" noun="value" />
     </GossipPanel>
     <div class="stack">
       <MachineProof

@@ -1,13 +1,22 @@
 /** How each machine of the graph looks: its symbol, and the texts of its label. */
 import { computed, type ComputedRef, type Ref, watch } from 'vue';
-import { printable } from '@starling/contract';
+import { type MetricInfo, printable } from '@starling/contract';
 import { colourAt, positionIn } from '../../domain/colour-scale.js';
 import { shortAge, shortQuantity } from '../../domain/graph-scene.js';
 import type { Mesh } from '../../domain/mesh.js';
 import type { Hinge } from '../../domain/mesh-answers.js';
 import { shownMetric } from '../../domain/metric-choice.js';
-import { ageSeconds, freshIntervals, type KnownNode, nameOf, type NetworkView } from '../../domain/network-view.js';
+import {
+  ageSeconds,
+  freshIntervals,
+  type KnownNode,
+  type Measured,
+  nameOf,
+  type NetworkView,
+} from '../../domain/network-view.js';
 import { stateText } from '../../domain/node-state.js';
+import { markOfText, markOfValue } from '../../domain/proof-text.js';
+import { useChosenProof } from '../../stores/chosen-proof.js';
 import { useNetwork } from '../../stores/network.js';
 import { usePage } from '../../stores/page.js';
 import { sampledOn } from '../../stores/steady.js';
@@ -21,8 +30,20 @@ export interface MachineLook {
   /** The name of the metric in `note`, if a program shows its own number instead of the chosen metric. */
   readonly ownMetric?: string;
   readonly tags: readonly string[];
+  /** What the gateway has sent otherwise than the chosen member has signed it. */
+  readonly marks: readonly string[];
 }
 
+/** The values of a member as the graph draws them. */
+interface DrawnValues {
+  readonly value: number | null;
+  /** When the member published `value`, page clock. */
+  readonly publishedAtMs: number;
+  /** The first metric of a program, and its value. */
+  readonly own: readonly [id: string, value: number | null] | undefined;
+}
+
+const maxMarks = 3;
 const joinedMs = 30_000;
 /** Fewer colours spare most redraws, because a small change of a value then leaves the canvas as it is. */
 const colourSteps = 12;
@@ -30,8 +51,12 @@ const colourSteps = 12;
 const maxMachinesEachSecond = 16;
 
 /** Returns the first metric of a program with its value, or null for a member that has no such metric. */
-function ownNumberOf({ metrics }: NetworkView, known: KnownNode): Pick<MachineLook, 'note' | 'ownMetric'> | null {
-  const [[id, value] = ['', null]] = known.firstMetric?.readings ?? [];
+function ownNumberOf(
+  { metrics }: NetworkView,
+  known: KnownNode,
+  { own }: DrawnValues,
+): Pick<MachineLook, 'note' | 'ownMetric'> | null {
+  const [id, value] = own ?? ['', null];
   const info = metrics.get(id);
   if (info === undefined) return null;
   // The value of a counter is its rate, so the name loses its `_total`.
@@ -46,7 +71,17 @@ function ownNumberOf({ metrics }: NetworkView, known: KnownNode): Pick<MachineLo
   };
 }
 
-/** The looks change with the clock, and not with each message of the stream. They stand still during a pause. */
+/** Returns when a member published its value of a metric in an answer, page clock. */
+function publishedAtMs(known: KnownNode, answer: Measured['node'] | undefined, metric: MetricInfo | undefined): number {
+  const valueTime = metric?.slow === true ? answer?.slowSampleTime : answer?.sampleTime;
+  const lagMs = Date.parse(known.node.sampleTime ?? '') - Date.parse(valueTime ?? '');
+  return known.readAtMs - 1_000 * known.node.ageSeconds - (lagMs > 0 ? lagMs : 0);
+}
+
+/**
+ * The looks change with the clock, and not with each message of the stream. A pause holds the values, while their ages
+ * and the states go on. The chosen member shows its signed values, also during a pause.
+ */
 export function useMachineLooks(
   mesh: () => Mesh,
   places: ComputedRef<Mesh['places']>,
@@ -54,6 +89,9 @@ export function useMachineLooks(
 ): Readonly<Ref<ReadonlyMap<string, MachineLook>>> {
   const network = useNetwork();
   const page = usePage();
+  const proofs = useChosenProof();
+  /** By metric and member. */
+  const held = new Map<string, DrawnValues>();
   const joinedAtMs = new Map<string, number>();
   const ids = computed(() => new Set(places.value.flatMap(({ machines }) => machines)));
   watch(ids, (now, before) => {
@@ -71,15 +109,61 @@ export function useMachineLooks(
     return Object.entries(tags).flatMap(([tag, applies]) => (applies ? tag : []));
   }
 
+  function valuesOf(view: NetworkView, known: KnownNode): DrawnValues {
+    const { id } = known.node;
+    const metricId = network.metric.value?.id ?? '';
+    const metric = view.metrics.get(metricId);
+    const [own] = known.firstMetric?.readings ?? [];
+    const proof = proofs.of(id);
+    const signed = proof?.signed.value;
+    if (proof && signed)
+      return {
+        value: proof.readingOf(metric),
+        publishedAtMs: publishedAtMs(known, signed.node, metric),
+        own: own && [own[0], proof.readingOf(view.metrics.get(own[0]))],
+      };
+    const value = network.readings.value.get(id) ?? null;
+    const newest = { value, publishedAtMs: publishedAtMs(known, network.measuredOf(id)?.node, metric), own };
+    if (!page.isPaused || page.pastMs !== null || (value ?? own?.[1] ?? null) === null) return newest;
+    const key = `${metricId} ${id}`;
+    if (!held.has(key)) held.set(key, newest);
+    return held.get(key) ?? newest;
+  }
+
+  function marksOf(view: NetworkView, { node }: KnownNode, { value, own }: DrawnValues): string[] {
+    const proof = proofs.of(node.id);
+    const texts = [...(proof?.evidence.value?.alteredTexts.values() ?? [])].map((text) =>
+      text.field === 'name' ? markOfText(text) : `${printable(text.field)} ${markOfText(text)}`,
+    );
+    const altered =
+      proof?.alterationOf(view.metrics.get(network.metric.value?.id ?? '')) ??
+      (value === null ? proof?.alterationOf(view.metrics.get(own?.[0] ?? '')) : undefined);
+    return [...(altered === undefined ? [] : [markOfValue(altered)]), ...texts].slice(0, maxMarks);
+  }
+
+  function noteOf(
+    view: NetworkView,
+    known: KnownNode,
+    drawn: DrawnValues,
+    age: string,
+  ): Pick<MachineLook, 'note' | 'ownMetric'> {
+    const { value: metric } = network.metric;
+    if (metric !== null && drawn.value !== null) return { note: `${shortQuantity(drawn.value, metric)} · ${age}` };
+    const own = ownNumberOf(view, known, drawn);
+    if (own === null) return { note: `no value · ${age}` };
+    // The label of a program has no room for an age, unless the age matters.
+    return page.isPaused || network.outdatedFor.value !== null ? { ...own, note: `${own.note} · ${age}` } : own;
+  }
+
   function lookOf(view: NetworkView, known: KnownNode, { side, isBehindRouter }: Mesh['places'][number]): MachineLook {
     const { id } = known.node;
-    const { value: metric } = network.metric;
-    const value = network.readings.value.get(id) ?? null;
+    const drawn = valuesOf(view, known);
+    const { value } = drawn;
     const position = value === null ? null : positionIn(network.scale.value, value);
     const recordSeconds = ageSeconds(known, network.shownMs.value);
+    const valueSeconds = Math.max(recordSeconds, (network.shownMs.value - drawn.publishedAtMs) / 1_000);
     // A machine on another side of a partition runs. This view only has an old value of it.
     const state = side > 0 ? 'alive' : known.node.state;
-    const quantity = metric === null || value === null ? 'no value' : shortQuantity(value, metric);
     const hingeRole = hinges.value.some(({ machine }) => machine === id) ? 'hinge' : null;
     const role = id === view.asOf.node ? 'viewer' : hingeRole;
     return {
@@ -89,22 +173,28 @@ export function useMachineLooks(
         role,
         severity: side > 0 ? null : (network.findingsByNode.value.get(id)?.[0]?.severity ?? null),
         fill: position === null ? null : colourAt(Math.round(position * colourSteps) / colourSteps, page.colourScheme),
-        isStale: recordSeconds > freshIntervals * view.sampleIntervalSeconds,
+        isStale: (page.isPaused ? valueSeconds : recordSeconds) > freshIntervals * view.sampleIntervalSeconds,
         isBehindRouter: !isBehindRouter && mesh().attachments.get(id)?.isBehindRouter === true,
       },
-      note:
-        state === 'alive'
-          ? `${quantity} · ${shortAge(recordSeconds + network.readingLagSeconds(id))}`
-          : `${stateText(known.node)} · ${shortAge(recordSeconds)}`,
       tags: tagsOf(id, role),
-      ...(state === 'alive' && value === null && ownNumberOf(view, known)),
+      marks: marksOf(view, known, drawn),
+      ...(state === 'alive'
+        ? noteOf(view, known, drawn, shortAge(valueSeconds))
+        : { note: `${stateText(known.node)} · ${shortAge(recordSeconds)}` }),
     };
   }
 
   const period = (): number =>
     Math.floor(network.nowMs.value / (ids.value.size > maxMachinesEachSecond ? 2_000 : 1_000));
-  const tick = computed(() => (page.pastMs !== null ? network.view.value : page.isPaused || period()));
-  return sampledOn([tick, places, hinges, () => network.metric.value?.id, () => page.colourScheme], () => {
+  const tick = computed(() => (page.pastMs !== null ? network.view.value : period()));
+  // A label changes together with the verdict, so that "Verified" never stands beside a value from before the proof.
+  const proofState = (): string => {
+    const { nodeId, verdict, signed } = proofs.current() ?? {};
+    return `${nodeId} ${verdict?.value} ${signed?.value === null}`;
+  };
+  const choices = [() => network.metric.value?.id, () => page.colourScheme, () => page.isPaused];
+  return sampledOn([tick, places, hinges, proofState, ...choices], () => {
+    if (!page.isPaused) held.clear();
     const { value: view } = network.view;
     const looks = new Map<string, MachineLook>();
     for (const place of places.value)

@@ -2,6 +2,7 @@
 /** A list of terms and values. */
 import { printable } from '@starling/contract';
 import { usePage } from '../../stores/page.js';
+import AlteredMark from './AlteredMark.vue';
 
 export interface Fact {
   readonly term: string;
@@ -10,6 +11,8 @@ export interface Fact {
   readonly nodeId?: string;
   readonly title?: string;
   readonly mono?: boolean;
+  /** Says why the value is not the signed value. */
+  readonly mark?: string;
 }
 
 defineProps<{ facts: readonly Fact[]; columns?: boolean }>();
@@ -24,6 +27,9 @@ const page = usePage();
         <button v-if="fact.nodeId !== undefined" type="button" class="link" @click="page.node = fact.nodeId">
           {{ printable(fact.text) }}
         </button>
+        <template v-else-if="fact.mark !== undefined"
+          ><s>{{ printable(fact.text) }}</s> <AlteredMark :text="fact.mark"
+        /></template>
         <template v-else>{{ printable(fact.text) }}</template>
       </dd>
     </div>

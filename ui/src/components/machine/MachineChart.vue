@@ -3,19 +3,23 @@
  * One chart of a machine. The replicated history draws it at once, and also for a machine that is gone or keeps no
  * series. Beyond the last 15 minutes, the machine's own series replace that history, because they are finer and complete.
  */
-import { computed, useTemplateRef } from 'vue';
+import { computed, useTemplateRef, watchEffect } from 'vue';
 import { ageSuffix, describeMissingMachines, type MetricInfo, printable } from '@starling/contract';
 import { useElementVisibility } from '@vueuse/core';
 import { type ChartFacts, contentOf, isEmptyFileSystem, type PlotContent } from '../../domain/chart-content.js';
+import { formatQuantity, formatSince } from '../../domain/format.js';
 import type { Chart } from '../../domain/machine-charts.js';
+import { shownMetric } from '../../domain/metric-choice.js';
 import { selectorOfNode } from '../../domain/network-view.js';
 import { seriesOfChart } from '../../domain/series-plot.js';
 import { addressOfQuestion, questionsOfChart } from '../../domain/series-question.js';
 import type { Period } from '../../domain/view-history.js';
+import { useChosenProof } from '../../stores/chosen-proof.js';
 import type { HistoryWindow } from '../../stores/machine-history.js';
 import { useNetwork } from '../../stores/network.js';
 import { useSeries } from '../../stores/series.js';
 import { steadyComputed } from '../../stores/steady.js';
+import AlteredMark from './AlteredMark.vue';
 import ChartCard from './ChartCard.vue';
 
 const props = defineProps<{
@@ -48,10 +52,49 @@ const member = steadyComputed(() => {
   const { name = '', labels = {} } = network.view.value?.nodes.get(props.nodeId)?.node ?? {};
   return { name, labels };
 });
-const content = computed(() => {
-  const own = seriesOfChart(props.chart, props.definitions, answer.value ?? [], member.value);
-  return contentOf(props.chart, { ...props.facts, series: new Map([...props.facts.series, ...own]) });
+const series = computed(
+  () =>
+    new Map([
+      ...props.facts.series,
+      ...seriesOfChart(props.chart, props.definitions, answer.value ?? [], member.value),
+    ]),
+);
+const content = computed(() => contentOf(props.chart, { ...props.facts, series: series.value }));
+
+const proof = useChosenProof().of(props.nodeId);
+const verdicts = computed(() =>
+  props.chart.lines.flatMap(({ metric, label }) => {
+    const curve = series.value.get(metric);
+    return curve === undefined ? [] : { metric, label, verdict: proof?.compareCurve(metric, curve) ?? null };
+  }),
+);
+const timeOf = (atMs: number): string => formatSince(atMs, props.facts.period.toMs);
+const alteration = computed(() => {
+  for (const { metric, verdict } of verdicts.value) {
+    const definition = props.definitions.get(metric);
+    if (verdict?.outcome !== 'altered' || definition === undefined) continue;
+    const { name, unit } = shownMetric(metric, definition);
+    return `signed as ${formatQuantity(verdict.signed, unit, name)} at ${timeOf(verdict.toMs)}, not ${formatQuantity(verdict.sent, unit, name)}`;
+  }
+  return null;
 });
+/** Names the signed lines, unless all are signed, and the period in which all signed lines match. */
+const coverage = computed(() => {
+  const matching = verdicts.value.flatMap(({ label, verdict }) => (verdict === null ? [] : { label, ...verdict }));
+  const fromMs = Math.max(...matching.map((one) => one.fromMs));
+  const toMs = Math.min(...matching.map((one) => one.toMs));
+  if (matching.length === 0 || fromMs >= toMs) return null;
+  const lines =
+    matching.length === content.value.lines.length ? '' : `${matching.map(({ label }) => label).join(', ')}: `;
+  return `${lines}signed from ${timeOf(fromMs)} to ${timeOf(toMs)}`;
+});
+watchEffect((onCleanup) => {
+  if (alteration.value === null) return;
+  const { key, title } = props.chart;
+  proof?.alteredCharts.set(key, title);
+  onCleanup(() => proof?.alteredCharts.delete(key));
+});
+
 /** A machine with telemetry only keeps no series, which is no news on each of its charts. */
 const missing = computed(() => {
   const sentences = (answer.value ?? []).flatMap(({ response: { machines } }) =>
@@ -80,6 +123,8 @@ const isAsking = computed(() => props.mayAsk && answer.value === null && error.v
       @point="cursorMs = $event"
       @zoom="emit('zoom', $event)"
     >
+      <p v-if="alteration !== null"><AlteredMark :text="alteration" /></p>
+      <p v-else-if="coverage !== null" class="secondary" data-testid="signed-period">✓ {{ coverage }}</p>
       <p v-if="missing !== undefined" class="secondary" data-testid="missing-machines">{{ printable(missing) }}</p>
     </ChartCard>
   </div>

@@ -1,22 +1,21 @@
 <script setup lang="ts">
-/** What follows the charts of a machine: its incidents, what it does not measure, its connection, and the proof of its values. */
-import { computed, ref } from 'vue';
+/** What follows the charts of a machine: its incidents, what it does not measure, its connection, and all its values. */
+import { computed, ref, watch } from 'vue';
 import { describeFinding, printable, tcpReasonTexts } from '@starling/contract';
-import { useClipboard } from '@vueuse/core';
 import {
-  formatCount,
   formatDateTime,
   formatMetric,
   formatRoundTrip,
   formatSince,
   formatSpan,
-  inGroups,
   threeDigits,
   type Quantity,
 } from '../../domain/format.js';
 import type { DatedIncident } from '../../domain/logged-incidents.js';
 import { type KnownNode, routeLabel, sendingText } from '../../domain/network-view.js';
 import { absenceDescriptions, absenceReason } from '../../domain/node-state.js';
+import { markOfText } from '../../domain/proof-text.js';
+import { useChosenProof } from '../../stores/chosen-proof.js';
 import { useNetwork } from '../../stores/network.js';
 import type { NodeDetails } from '../../stores/node-detail.js';
 import IncidentLink from '../incident/IncidentLink.vue';
@@ -24,11 +23,9 @@ import SeverityIcon from '../SeverityIcon.vue';
 import FactList, { type Fact } from './FactList.vue';
 import MachineExpectations from './MachineExpectations.vue';
 import MetricList from './MetricList.vue';
-import VerifiedBadge from './VerifiedBadge.vue';
 
 const props = defineProps<{ known: KnownNode; details: NodeDetails; incidents: readonly DatedIncident[] }>();
 const network = useNetwork();
-const { copy, copied } = useClipboard({ legacy: true });
 const nodeId = props.known.node.id;
 const showsValues = ref(false);
 /** The section opens by itself for a missing port or mount, because it has the button that retires them. */
@@ -45,9 +42,21 @@ const ended = computed(() =>
 
 const unmeasured = computed(() => props.details.detail.value?.node.unmeasured ?? []);
 
+const proof = useChosenProof().of(nodeId);
+const alteredTexts = computed(() => [...(proof?.evidence.value?.alteredTexts.values() ?? [])]);
+const hasAlteredLabel = computed(() => alteredTexts.value.some(({ field }) => field !== 'name'));
+watch(hasAlteredLabel, (isAltered) => (showsSetup.value ||= isAltered), { immediate: true });
+
+function factOf(field: string, term: string, text: string): Fact {
+  const altered = alteredTexts.value.find((one) => one.field === field);
+  return altered === undefined ? { term, text } : { term, text: altered.sent ?? '–', mark: markOfText(altered) };
+}
+
 const labels = computed<Fact[]>(() => {
   const { version, absence, labels: own } = props.known.node;
   const reason = absenceReason(props.known.node);
+  const alteredKeys = alteredTexts.value.flatMap(({ field }) => /^label (.*)/s.exec(field)?.[1] ?? []);
+  const keys = new Set([...Object.keys(own), ...alteredKeys]);
   return [
     ...(absence === undefined || reason === null
       ? []
@@ -58,8 +67,8 @@ const labels = computed<Fact[]>(() => {
             title: `${absenceDescriptions[absence.reason]}. Reported by Kubernetes at ${formatDateTime(absence.since)}`,
           },
         ]),
-    ...Object.entries(own).map(([term, text]) => ({ term: printable(term), text })),
-    { term: 'version', text: version || '–' },
+    ...[...keys].map((key) => factOf(`label ${key}`, printable(key), own[key] ?? '')),
+    factOf('version', 'version', version || '–'),
   ];
 });
 
@@ -77,7 +86,12 @@ const connection = computed<Fact[]>(() => {
   if (peer === undefined) return [route];
   return [
     route,
-    { term: 'Round trip', text: text(formatRoundTrip(peer.roundTripSeconds)) },
+    {
+      term: 'Replies in',
+      text: text(formatRoundTrip(peer.roundTripSeconds)),
+      title:
+        'The time until the process answers a ping: the round trip of the network, plus the time that both processes wait for their CPU',
+    },
     { term: 'Loss', text: peer.lossRatio === null ? '–' : `${threeDigits(peer.lossRatio * 100)} %` },
     { term: 'Transport', text: peer.tcpReason === undefined ? 'QUIC' : `TCP: ${tcpReasonTexts[peer.tcpReason]}` },
     { term: 'Open for', text: formatSpan(peer.connectedSeconds) },
@@ -88,32 +102,6 @@ const connection = computed<Fact[]>(() => {
       text: sendingText(peer),
       title: 'Whether new records are sent to this peer at once, or announced and sent on request',
     },
-  ];
-});
-
-const bindings = {
-  named: 'issued for this node',
-  'first-come': 'belongs to the first node that used it',
-  shared: 'shared by several nodes',
-};
-const certificate = computed<Fact[]>(() => {
-  const node = props.details.detail.value?.node;
-  if (node === undefined) return [];
-  const record = {
-    term: 'Record',
-    text: `sequence ${formatCount(node.sequence)}, incarnation ${formatCount(node.incarnation)}`,
-  };
-  const leaf = node.certificate;
-  if (leaf === null) return [record];
-  const leftSeconds = (Date.parse(leaf.notAfter) - network.shownMs.value) / 1_000;
-  const left = leftSeconds < 0 ? 'expired' : `${formatSpan(leftSeconds)} left`;
-  return [
-    record,
-    { term: 'Valid until', text: `${formatDateTime(leaf.notAfter)}, ${left}` },
-    { term: 'Binding', text: bindings[leaf.binding] },
-    { term: 'URI', text: leaf.uri, mono: true },
-    { term: 'Fingerprint', text: inGroups(leaf.fingerprint), mono: true },
-    { term: 'Root', text: inGroups(leaf.rootFingerprint), mono: true },
   ];
 });
 </script>
@@ -160,14 +148,6 @@ const certificate = computed<Fact[]>(() => {
       <summary><strong>All values</strong></summary>
       <MetricList v-if="showsValues" :known="known" :details="details" />
     </details>
-    <VerifiedBadge :node-id="nodeId" :details="details">
-      <h3>Node id</h3>
-      <div class="identity">
-        <code class="mono">{{ inGroups(nodeId) }}</code>
-        <button type="button" class="button" @click="copy(nodeId)">{{ copied ? 'Copied' : 'Copy' }}</button>
-      </div>
-      <FactList :facts="certificate" />
-    </VerifiedBadge>
   </div>
 </template>
 
@@ -189,8 +169,7 @@ const certificate = computed<Fact[]>(() => {
 .wide {
   grid-column: 1 / -1;
 }
-.sections :deep(h2),
-h3 {
+.sections :deep(h2) {
   margin: 4px 0;
 }
 .values {
@@ -200,10 +179,5 @@ h3 {
 }
 summary {
   cursor: pointer;
-}
-.identity {
-  display: flex;
-  align-items: baseline;
-  gap: 12px;
 }
 </style>

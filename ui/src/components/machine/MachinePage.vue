@@ -6,11 +6,11 @@ import { describeFinding, printable, titleOf } from '@starling/contract';
 import { formatSince, formatSpan } from '../../domain/format.js';
 import { factsOf } from '../../domain/machine-facts.js';
 import { ageSeconds, nameOf, selectorOfNode } from '../../domain/network-view.js';
-import { isDown, stateDescriptions, stateText } from '../../domain/node-state.js';
+import { isDown, stateDescriptions } from '../../domain/node-state.js';
 import { useIncidentLog } from '../../stores/incident-log.js';
 import { useNetwork } from '../../stores/network.js';
-import { useNodeDetail } from '../../stores/node-detail.js';
 import { usePage } from '../../stores/page.js';
+import { useProof } from '../../stores/proof.js';
 import ChangesBefore from '../ChangesBefore.vue';
 import FindingLink from '../incident/FindingLink.vue';
 import QuietNote from '../QuietNote.vue';
@@ -18,10 +18,12 @@ import SeverityIcon from '../SeverityIcon.vue';
 import SilenceNote from '../SilenceNote.vue';
 import StateIcon from '../StateIcon.vue';
 import ForgetButton from './ForgetButton.vue';
+import MachineBadge from './MachineBadge.vue';
 import MachineCharts from './MachineCharts.vue';
 import MachineDetails from './MachineDetails.vue';
 import MachineRoles from './MachineRoles.vue';
 import MachineServices from './MachineServices.vue';
+import ProvenName from './ProvenName.vue';
 import UnknownNode from './UnknownNode.vue';
 import SilenceButton from './SilenceButton.vue';
 
@@ -29,7 +31,11 @@ import SilenceButton from './SilenceButton.vue';
 const props = defineProps<{ nodeId: string }>();
 const network = useNetwork();
 const page = usePage();
-const details = useNodeDetail(props.nodeId);
+/** The charts get this head start over the details below them, and over the code that verifies records. */
+const detailsDelayMs = 600;
+const areDetailsDue = useTimeout(detailsDelayMs);
+const proof = useProof(props.nodeId, () => areDetailsDue.value);
+const { details } = proof;
 const heading = useTemplateRef<HTMLElement>('heading');
 const charts = useTemplateRef('charts');
 
@@ -51,7 +57,7 @@ const { incidents } = useIncidentLog(network.newest, presentFindings, { node: pr
 const facts = computed(() => {
   const { value: detail } = details.newest;
   const described = detail === null ? [] : factsOf(detail.node, detail.metrics);
-  if (known.value === null || !isDown(known.value.node.state)) return described;
+  if (known.value === null || (!isDown(known.value.node.state) && network.outdatedFor.value === null)) return described;
   return [...described, `last record ${formatSpan(ageSeconds(known.value, network.shownMs.value))} ago`];
 });
 
@@ -59,10 +65,6 @@ onMounted(() => {
   scrollTo(0, 0);
   heading.value?.focus({ preventScroll: true });
 });
-
-/** The details are below the charts, and load the code that verifies records. The charts get this head start. */
-const detailsDelayMs = 600;
-const areDetailsDue = useTimeout(detailsDelayMs);
 </script>
 
 <template>
@@ -71,12 +73,12 @@ const areDetailsDue = useTimeout(detailsDelayMs);
       <div class="title">
         <a :href="page.addressOf(null)" @click.exact.prevent="page.node = null">Overview</a>
         <span class="muted" aria-hidden="true">/</span>
-        <h1 ref="heading" tabindex="-1">{{ name }}</h1>
+        <h1 ref="heading" tabindex="-1"><ProvenName :name="name" :proof="proof" /></h1>
         <span
           v-if="known !== null && findings.length === 0"
           :class="known.node.state"
-          :title="stateDescriptions[known.node.state]"
-          ><StateIcon :state="known.node.state" /> {{ stateText(known.node) }}</span
+          :title="network.outdatedFor.value === null ? stateDescriptions[known.node.state] : undefined"
+          ><StateIcon :state="known.node.state" /> {{ network.stateTextOf(known.node) }}</span
         >
         <SilenceButton
           v-if="known !== null && page.pastMs === null"
@@ -111,6 +113,7 @@ const areDetailsDue = useTimeout(detailsDelayMs);
         </li>
       </ul>
       <MachineRoles v-if="known !== null" :node-id="nodeId" />
+      <MachineBadge v-if="known !== null" class="badge" :proof="proof" />
     </header>
     <UnknownNode v-if="known === null" :node-id="nodeId" />
     <div v-else class="body">
@@ -145,7 +148,8 @@ h1 {
   min-height: 20px;
   margin-top: 2px;
 }
-.findings {
+.findings,
+.badge {
   margin-top: 8px;
 }
 .findings li {

@@ -6,14 +6,18 @@ import { shownMetric } from '../../domain/metric-choice.js';
 import { groupMetrics } from '../../domain/metric-groups.js';
 import type { KnownNode } from '../../domain/network-view.js';
 import { isDown } from '../../domain/node-state.js';
+import { markOfValue } from '../../domain/proof-text.js';
+import { useChosenProof } from '../../stores/chosen-proof.js';
 import { useNetwork } from '../../stores/network.js';
 import type { NodeDetails } from '../../stores/node-detail.js';
 import { usePage } from '../../stores/page.js';
+import AlteredMark from './AlteredMark.vue';
 
 /** `known` has the main metrics, for the past and until the details are there. */
 const props = defineProps<{ known: KnownNode; details: NodeDetails }>();
 const network = useNetwork();
 const page = usePage();
+const proof = useChosenProof().of(props.known.node.id);
 
 /** As many as a node can report, in both groups (limits.maxMetrics). */
 const maxRows = 256;
@@ -31,7 +35,10 @@ const groups = computed(() => {
     const { name, title, unit } = shownMetric(id, definition);
     const total =
       definition.type === 'counter' ? `Total: ${formatQuantity(node.values[id], definition.unit, name)}` : '';
-    return described.includes(name) ? [] : [{ id, name, title, quantity: formatMetric(value, unit, name), total }];
+    const quantity = formatMetric(value, unit, name);
+    return described.includes(name)
+      ? []
+      : [{ id, name, title, quantity, total, altered: proof?.alterationOf(definition) }];
   });
   return groupMetrics(lines);
 });
@@ -49,7 +56,7 @@ const groups = computed(() => {
             :title="`${line.id}: chart it for all machines`"
             @click="page.showChart({ metric: line.id })"
           >
-            <span>{{ line.title }}</span>
+            <span>{{ line.title }} <AlteredMark v-if="line.altered" :text="markOfValue(line.altered)" /></span>
             <span class="value" :title="line.total || undefined"
               >{{ line.quantity.number }}<span class="unit">{{ line.quantity.unit }}</span></span
             >

@@ -7,7 +7,7 @@ import { computed, ref, useTemplateRef, watch } from 'vue';
 import { compareNames, printable, stepsFor } from '@starling/contract';
 import { formatCount, formatDateTime } from '../../domain/format.js';
 import { nameOf } from '../../domain/network-view.js';
-import { isDown, stateText } from '../../domain/node-state.js';
+import { isDown } from '../../domain/node-state.js';
 import { useAction } from '../../stores/action.js';
 import { useNetwork } from '../../stores/network.js';
 import { usePage } from '../../stores/page.js';
@@ -43,7 +43,7 @@ const machines = steadyComputed(() => {
       id: node.id,
       name: nameOf(view, node.id),
       state: node.state,
-      words: stateText(node),
+      words: network.stateTextOf(node),
       version: node.version,
     }))
     .sort((a, b) => Number(isDown(b.state)) - Number(isDown(a.state)) || compareNames(a, b));

@@ -1,0 +1,88 @@
+/** The graph and the proof in made-up networks, whose records are really signed: a partition, routers, and days of history. */
+import type { HistoryResponse } from '@starling/contract';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { desktop, phone } from './accessibility.js';
+import { type ProxyFaults, startAlteringProxy } from './altering-proxy.js';
+import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.js';
+import type { Situation } from './made-up-network.js';
+import { startStandIn } from './stand-in.js';
+
+let browser: Browser;
+const poll = { timeout: 60_000 };
+
+async function open(nodes: number, situation: Situation, query: string, faults: ProxyFaults = {}): Promise<Page> {
+  const standIn = await startStandIn({ nodes, situation, seed: 1 });
+  const proxy = await startAlteringProxy(standIn.url, faults);
+  const { page } = await openPage(browser, `${proxy.url}/${query}`);
+  onTestFinished(async () => {
+    await page.context().close();
+    await proxy.close();
+    await standIn.close();
+  });
+  return page;
+}
+
+/** Returns each tag of a machine that lies over the title of a place. */
+function tagsOverTitles(page: Page): Promise<string[]> {
+  return page.getByTestId('gossip-graph').evaluate((graph) => {
+    const titles = [...graph.querySelectorAll('.place .title > *')].map((title) => title.getBoundingClientRect());
+    const isOverTitle = (tag: Element): boolean => {
+      const { left, right, top, bottom } = tag.getBoundingClientRect();
+      return titles.some(
+        (title) => left < title.right && right > title.left && top < title.bottom - 1 && bottom > title.top,
+      );
+    };
+    return [...graph.querySelectorAll('.tags > *')].filter(isOverTitle).map(({ textContent }) => textContent);
+  });
+}
+
+describe.skipIf(browserSkipReason !== '')(`The graph and the proof${browserSkipReason}`, () => {
+  beforeAll(async () => void (browser = await launchBrowser()));
+  afterAll(() => closeBrowser(browser));
+
+  it('draws both sides of a partition, and verifies the last record of a machine on the other side', async () => {
+    const page = await open(10, 'partition', '?page=network');
+    await page.getByText('partition: no record crosses').waitFor();
+    const farSide = page.locator('[data-testid=place]', { hasText: 'runs, but cut off' });
+    await farSide.locator('[data-machine] a').first().press('Enter');
+    await page.locator('[data-verdict=verified]').waitFor();
+    expect(await farSide.locator('.chosen').innerText()).toMatch(/% · \d+ (?:min|s)/);
+    expect(await page.getByTestId('altered').count()).toBe(0);
+  });
+
+  it.each<[Situation, RegExp]>([
+    ['branches', /shop-graz\s+(?:only )?via graz-1.*shop-lyon\s+(?:behind a )?router/s],
+    ['healthy', /this view/],
+  ])('keeps the tags of eleven machines off the titles of their places: %s', async (situation, text) => {
+    const page = await open(11, situation, '');
+    await expect.poll(() => page.getByTestId('gossip-graph').innerText(), poll).toMatch(text);
+    for (const viewport of [desktop, { width: 1100, height: 800 }, phone]) {
+      await page.setViewportSize(viewport);
+      await expect.poll(() => tagsOverTitles(page), poll).toEqual([]);
+    }
+  });
+
+  it('covers the last day of a chart over days, leaves a year uncovered, and marks altered hours', async () => {
+    const faults: ProxyFaults = {};
+    const page = await open(6, 'died-last-night', '', faults);
+    await page.locator('[data-testid=node-row][data-state=failed]').click();
+    const chart = page.locator('[data-title=Memory]');
+    const show = (range: string): Promise<void> => page.getByRole('button', { name: range, exact: true }).click();
+    await show('7 d');
+    await chart.getByText(/signed from \d{4}-\d\d-\d\d \d\d:\d\d to/).waitFor();
+    await show('1 y');
+    await chart.getByTestId('signed-period').waitFor({ state: 'detached' });
+    expect(await page.getByTestId('verified-badge').getAttribute('data-verdict')).toBe('verified');
+    faults.alterAnswer = (path, body: HistoryResponse) => {
+      if (!path.endsWith('/history')) return;
+      for (const { means } of body.series.filter(({ metric }) => metric === 'system.memory.utilization')) {
+        const last = means.findLastIndex((mean) => mean !== null);
+        means.fill(0.997, last - 12, last - 5);
+      }
+    };
+    await show('7 d');
+    await chart.getByText(/signed as .*, not 99.7 %/).waitFor();
+    await page.locator('[data-verdict=refused]').waitFor();
+  });
+});

@@ -1,0 +1,35 @@
+/** Says which parts of the page are old because their requests fail. */
+import { listOf } from '@starling/contract';
+import { formatSpan } from './format.js';
+
+export interface FailedRequest {
+  readonly url: string;
+  readonly reason: string;
+  /** When the last answer arrived, page clock. */
+  readonly answeredAtMs: number;
+}
+
+/** What the page draws from a route, by a segment of its path. Any other route is named by its first segment. */
+const parts: ReadonlyMap<string, string> = new Map([
+  ['history', 'charts'],
+  ['series', 'charts'],
+  ['nodes', 'details of machines'],
+  ['metrics', 'the chosen value'],
+  ['graph', 'dependencies'],
+  ['network', 'connections'],
+  ['trace', 'the way of a record'],
+  ['whole-incidents', 'incidents'],
+]);
+
+function partOf(url: string): string {
+  const [first = '', ...later] = url.replace(/\?.*/s, '').split('/').slice(2);
+  return parts.get(later.at(-1) ?? '') ?? parts.get(first) ?? first.replaceAll('-', ' ');
+}
+
+/** Returns a text such as `Not up to date: checks (40 s old).` with the first reason, or null without a failure. */
+export function describeFailures(failures: readonly FailedRequest[], nowMs: number): string | null {
+  const newestFirst = failures.toSorted((a, b) => b.answeredAtMs - a.answeredAtMs);
+  const ages = new Map(newestFirst.map(({ url, answeredAtMs }) => [partOf(url), Math.max(0, nowMs - answeredAtMs)]));
+  const named = [...ages].map(([part, ageMs]) => `${part} (${formatSpan(ageMs / 1_000)} old)`).sort();
+  return failures[0] === undefined ? null : `Not up to date: ${listOf(named)}. ${failures[0].reason}`;
+}
