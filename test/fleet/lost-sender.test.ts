@@ -67,6 +67,21 @@ it.for([
   expect(openAlerts()).toEqual([]);
 });
 
+it('the only survivor, which takes itself for cut off, hands the open alert to the new sender', async () => {
+  const fleet = await Fleet.start({ machines: hosts(2, (number) => ({ isSender: number === 2 })), warmUp: '1m' });
+  const disk = fleet.machine('host-1').mount('/');
+  const { usedBytes } = disk;
+  disk.usedBytes = 0.99 * disk.sizeBytes;
+  await fleet.until(() => fleet.takeTexts().length > 0);
+  await fleet.run('10s');
+  fleet.machine('host-2').cutPower();
+  disk.usedBytes = usedBytes;
+  await fleet.run('8m');
+  fleet.add({ name: 'host-3', isSender: true });
+  await fleet.run('2m');
+  expect(fleet.takeTexts(), fleet.describe()).toContainEqual(expect.stringMatching(/^Resolved: .*host-1/));
+});
+
 it('a new sender names the outage of a check in its end, although it first lacks the results of that check', async () => {
   const { fleet, shop, aboutShop } = await loseSender((service) => (service.failureShare = 1));
   shop.failureShare = 0;

@@ -12,7 +12,6 @@
 import { minuteMs } from '@starling/contract';
 import { type EngineEvent, toHex } from '@starling/gossip';
 import { type State, type StateDeclaration, stored } from '@starling/telemetry/feature/state';
-import { isPresent } from '@starling/telemetry/members/find-node';
 import type { FeatureContext } from '../../core/feature/feature.js';
 import type { Needs } from '../../core/feature/needs.js';
 import { isTransient } from '../../core/findings/finding-kinds.js';
@@ -142,11 +141,12 @@ export class OrphanedAlerts {
     return oddOf(this.#counts.notified.map(({ key, count }) => [toHex(key), count]));
   }
 
+  /** A suspect sender does not count, because the last node of a network keeps all other nodes as suspects. */
   get #hasOtherSender(): boolean {
     const { self, network } = this.#context;
     return network
       .statuses()
-      .some((node) => node.id !== self.id && isPresent(node) && network.record(notificationsKind, node.id));
+      .some((node) => node.id !== self.id && node.state === 'alive' && network.record(notificationsKind, node.id));
   }
 
   get #nowMs(): number {
