@@ -295,6 +295,21 @@ export const stages = [
     steps: [{ files: [`${integration}/balanced-scrapes.long.test.ts`] }],
   },
   {
+    name: 'returns',
+    isInGate: false,
+    hangMinutes: 30,
+    steps: [
+      {
+        workers: 3,
+        files: [
+          `${integration}/same-past.long.test.ts`,
+          `${integration}/receivers.long.test.ts`,
+          `${compatibility}/channels.long.test.ts`,
+        ],
+      },
+    ],
+  },
+  {
     name: 'bench',
     isInGate: false,
     hangMinutes: 30,

@@ -1,0 +1,34 @@
+/** One server with several chat channels, each under a path of its own, as Slack has them. */
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { onTestFinished } from 'vitest';
+import { checksumOf } from '../../../services/monitor/src/alerting/notifications/address-checksum.js';
+
+export interface Channel {
+  readonly address: string;
+  /** The kind of each accepted message about a queue, such as `Warning` or `Resolved`. */
+  readonly told: string[];
+  isFailing: boolean;
+}
+
+export async function serveTwoChannels(finished = onTestFinished): Promise<[Channel, Channel]> {
+  const channels = new Map<string, Channel>();
+  const server = createServer((request, response) => {
+    void text(request).then((body) => {
+      const channel = channels.get(request.url ?? '');
+      if (channel?.isFailing !== false) return void response.writeHead(503).end();
+      const kind = /(Warning|Resolved|Began and ended): [^"]*Queue/.exec(body)?.[1];
+      if (kind !== undefined) channel.told.push(kind);
+      response.end('ok');
+    });
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  finished(() => server.close().closeAllConnections());
+  const urlOf = (path: string): URL => new URL(path, `http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  // The port is random, and one pair of addresses in 256 has equal checksums.
+  const other = ['/b', '/c', '/d'].find((path) => checksumOf(urlOf(path)) !== checksumOf(urlOf('/a'))) ?? '';
+  for (const path of ['/a', other])
+    channels.set(path, { address: `slack:${urlOf(path).href}`, told: [], isFailing: false });
+  return [...channels.values()] as [Channel, Channel];
+}

@@ -1,0 +1,164 @@
+/** Real nodes crash and return, and then tell the same past as their peers. */
+import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import type { HistoryResponse, IncidentInfo, NodesResponse } from '@starling/contract';
+import { it, type TestContext } from 'vitest';
+import { noRules } from '../../support/cluster-process.js';
+import { type NodeProcess, ProcessNetwork } from './node-process.js';
+import { NotificationServer } from './notification-server.js';
+import { get, poll as shortPoll, starling } from './notifying-hosts.js';
+
+const options = { timeout: 600_000, concurrent: true };
+const poll = { ...shortPoll, timeout: 200_000, interval: 500 };
+/** Two nodes may notice an event this far apart. Each absence in these tests is much longer. */
+const toleranceMs = 10_000;
+
+async function incidentsOf(node: NodeProcess, cause: string): Promise<IncidentInfo[]> {
+  return (await get<{ incidents: IncidentInfo[] }>(node, `/v1/incidents?cause=${cause}`))?.incidents ?? [];
+}
+
+/** Starts one node in each of the given zones. The first node is the only sender. */
+async function startNodes({ expect, onTestFinished }: TestContext, zones: readonly string[], policy: object = {}) {
+  const network = await ProcessNetwork.open();
+  const webhook = await NotificationServer.open();
+  onTestFinished(() => (webhook.close(), network.close()));
+  const [rulesFile, policyFile] = [join(network.folder, 'rules.json'), join(network.folder, 'policy.json')];
+  writeFileSync(rulesFile, noRules);
+  writeFileSync(policyFile, JSON.stringify(policy));
+  const nodes: NodeProcess[] = [];
+  for (const [i, zone] of zones.entries()) {
+    const seeds = nodes.slice(0, 2).map(({ address }) => address);
+    const node = await network.start(`node-${i + 1}`, seeds, {
+      STARLING_RULES: rulesFile,
+      STARLING_POLICY: policyFile,
+      STARLING_LABELS: `zone=${zone}`,
+      STARLING_SAMPLE_INTERVAL: '1s',
+      STARLING_API_PLAINTEXT: 'true',
+      ...(i === 0 && { STARLING_NOTIFY: `http://127.0.0.1:${webhook.port}` }),
+    });
+    nodes.push(node);
+  }
+  for (const node of nodes)
+    await expect.poll(() => get(node, '/v1/self'), poll).toMatchObject({ counts: { alive: zones.length } });
+  const [first, witness] = nodes as [NodeProcess, NodeProcess];
+  /** Waits until the witness, which measures each second, has made this many further measurements. */
+  const pass = async (samples: number): Promise<void> => {
+    const sequence = async (): Promise<number> =>
+      (await get<{ node: { sequence: number } }>(witness, '/v1/self'))?.node.sequence ?? 0;
+    await expect.poll(sequence, poll).toBeGreaterThan((await sequence()) + samples);
+  };
+  const expectNear = (time: string | null | undefined, other: string | null | undefined): void =>
+    expect(Math.abs(Date.parse(time ?? '') - Date.parse(other ?? '')), `${time}, ${other}`).toBeLessThan(toleranceMs);
+  return { network, webhook, nodes, first, witness, pass, expectNear };
+}
+
+it('a node that has crashed during an outage takes what it has missed from its peers', options, async (context) => {
+  const { expect, onTestFinished } = context;
+  let status = 200;
+  const shop = createServer((_, response) => response.writeHead(status).end());
+  await new Promise<void>((resolve) => shop.listen(0, '127.0.0.1', resolve));
+  onTestFinished(() => shop.close().closeAllConnections());
+  const url = `http://127.0.0.1:${(shop.address() as AddressInfo).port}`;
+  const { network, first, witness, pass, expectNear } = await startNodes(context, ['a', 'b', 'c', 'd'], {
+    checks: { shop: { url, every: '3s', timeout: '2s', slow: false, unreliable: false } },
+  });
+  const post = (path: string) => fetch(`http://127.0.0.1:${witness.program.apiPort}${path}`, { method: 'POST' });
+  await pass(35);
+  const brokenAt = new Date().toISOString();
+  status = 500;
+  await expect.poll(() => incidentsOf(first, 'check-down'), poll).toHaveLength(1);
+  await expect.poll(() => incidentsOf(witness, 'check-down'), poll).toHaveLength(1);
+  await first.kill();
+  const crashedAt = new Date().toISOString();
+  const [{ id }] = (await incidentsOf(witness, 'check-down')) as [IncidentInfo];
+  const acknowledgements = async () => (await incidentsOf(witness, 'check-down'))[0]?.acknowledgements;
+  await starling(witness, 'ack', 'shop', '--comment', 'Looking');
+  await expect.poll(acknowledgements, poll).toHaveLength(1);
+  await pass(5);
+  expect((await post('/v1/acknowledgements/withdraw?name=shop')).ok).toBe(true);
+  await expect.poll(acknowledgements, poll).toMatchObject([{ withdrawn: {} }]);
+  expect((await post(`/v1/incidents/${id}/notes?text=Unlocked`)).ok).toBe(true);
+  await pass(5);
+  status = 200;
+  await expect.poll(() => incidentsOf(witness, 'check-down'), poll).toMatchObject([{ outcome: 'resolved' }]);
+  const [seen] = (await incidentsOf(witness, 'check-down')) as [IncidentInfo];
+  await pass(20);
+  const healthyAt = new Date().toISOString();
+  await pass(20);
+
+  const expectSamePast = async (node: NodeProcess): Promise<void> => {
+    await expect
+      .poll(() => incidentsOf(node, 'check-down'), poll)
+      .toMatchObject([{ outcome: 'resolved', acknowledgements: seen.acknowledgements }]);
+    const [own] = await incidentsOf(node, 'check-down');
+    expectNear(own?.start, seen.start);
+    expectNear(own?.end, seen.end);
+    const moment = await get<NodesResponse>(node, `/v1/nodes?at=${healthyAt}`);
+    expect(moment?.findings?.map(({ cause }) => cause)).toEqual(['missing', 'no-sender']);
+    const report = () => get<{ report: { start: string }; markdown: string }>(node, `/v1/incidents/${id}/report`);
+    await expect.poll(async () => (await report())?.markdown, poll).toContain('Unlocked');
+    expect((await report())?.markdown).toMatch(/acknowledgement withdrawn/i);
+    expect(Date.parse((await report())?.report.start ?? '')).toBeGreaterThanOrEqual(Date.parse(brokenAt) - 1_000);
+  };
+  const returned = network.run(first.program);
+  await expectSamePast(returned);
+  await expect.poll(() => incidentsOf(returned, 'missing'), poll).toHaveLength(1);
+  expectNear((await incidentsOf(returned, 'missing'))[0]?.start, crashedAt);
+  const history = `/v1/nodes/node-3/history?metric=system.memory.utilization&from=${crashedAt}&to=${healthyAt}`;
+  const means = async (node: NodeProcess) => (await get<HistoryResponse>(node, history))?.series[0]?.means;
+  expect(await means(witness)).not.toHaveLength(0);
+  await expect.poll(() => means(returned), poll).not.toContain(null);
+
+  await returned.kill();
+  await pass(16);
+  const again = network.run(first.program);
+  await expectSamePast(again);
+  await expect.poll(() => incidentsOf(again, 'missing'), poll).toHaveLength(2);
+});
+
+it(
+  'a restarted node blames no zone for one dead machine, and `forget` changes no earlier moment',
+  options,
+  async (context) => {
+    const { expect } = context;
+    const { network, webhook, nodes, first, witness, pass } = await startNodes(context, ['b', 'b', 'b', 'a', 'a', 'a']);
+    await pass(20);
+    const healthyAt = new Date().toISOString();
+    await pass(15);
+    await nodes[5]?.kill();
+    await pass(100);
+    const missingAt = new Date().toISOString();
+    await pass(5);
+    await first.kill();
+    await pass(30);
+    const returned = network.run(first.program);
+    await expect.poll(() => get(returned, '/v1/self'), poll).toMatchObject({ counts: { alive: 5 } });
+    await pass(40);
+    expect(webhook.about('node-6', 'missing')).toHaveLength(1);
+    expect(
+      webhook.texts.filter((text) => /zone[ -]a (?:is|was)|partly|node-[2-5]/.test(text.split('\n')[0] ?? '')),
+    ).toEqual([]);
+    const all = (await get<{ incidents: IncidentInfo[] }>(returned, '/v1/incidents'))?.incidents ?? [];
+    const absent = all.filter(({ finding }) => finding.severity === 'critical').map(({ finding }) => finding.name);
+    expect(absent.sort()).toEqual(['node-1', 'node-6']);
+
+    const momentsOn = async (node: NodeProcess): Promise<unknown[]> => {
+      const moments = await Promise.all(
+        [healthyAt, missingAt].map((at) => get<NodesResponse>(node, `/v1/nodes?at=${at}`)),
+      );
+      return moments.map((moment) => ({
+        counts: moment?.counts,
+        names: moment?.nodes.map(({ name }) => name).sort(),
+        sentences: moment?.findings?.map(({ sentence }) => sentence),
+      }));
+    };
+    const before = await momentsOn(witness);
+    expect(before).toMatchObject([{ counts: { alive: 6 } }, { counts: { alive: 5, failed: 1 } }]);
+    await starling(witness, 'forget', 'node-6');
+    await expect.poll(() => get(witness, '/v1/self'), poll).toMatchObject({ counts: { failed: 0 } });
+    await pass(5);
+    expect(await momentsOn(witness)).toEqual(before);
+  },
+);
