@@ -1,5 +1,6 @@
 /** What programs that embed the network know about members and their values, while members come and go. */
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { Driver } from '../../services/network/src/driver/driver.js';
 import type { Network } from '../../services/network/src/library/api.js';
 import { Fleet } from './rig/fleet.js';
 import type { MachineSpec } from './rig/machine.js';
@@ -176,4 +177,22 @@ it('the first member of a network joins alone, and a member that reaches no seed
   fleet.machine('lost').node.stop();
   await fleet.run('3s');
   expect(outcomes).toEqual(['first has joined', 'The network has stopped before this member has joined.']);
+});
+
+it('a node names a changed program that ignores its turns, and sends no message', async () => {
+  const fleet = await Fleet.start({ machines: [{ name: 'host-1' }, program('orders')], warmUp: '20s' });
+  const feed = vi.spyOn(Driver.prototype, 'feed');
+  onTestFinished(() => feed.mockRestore());
+  await inProgram(fleet, 'orders', (network) => network.broadcast('keys', Buffer.of(1)));
+  const driver = feed.mock.contexts[feed.mock.calls.findIndex(([{ type }]) => type === 'turn-wanted')] as Driver;
+  feed.mockRestore();
+  const events = [7_900, 7_900].map((bytes) => ({ topic: 'keys', value: new Uint8Array(bytes) }));
+  for (let atMs = 0; atMs < 15_000; atMs += 25)
+    fleet.machine('orders').node.process?.after(atMs, () => driver.feed({ type: 'events-submitted', events }));
+  await fleet.run('30s');
+  expect(fleet.sentences('host-1')).toEqual([
+    expect.stringMatching(/orders.* sends more than its share of the network/),
+  ]);
+  await fleet.run('2m');
+  expect([fleet.sentences('host-1'), fleet.takeTexts()]).toEqual([[], []]);
 });

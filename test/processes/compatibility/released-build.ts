@@ -8,7 +8,7 @@ import { commits, isInHistory, lastRelease, unpack } from './releases.js';
 
 const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'starling-releases');
 /** Raise the number when the way of building changes. */
-const buildNumber = 4;
+const buildNumber = 5;
 const services = ['node', 'gateway', 'cli'];
 
 /** Scripts that Node.js runs. */
@@ -30,7 +30,8 @@ export const released: Programs = {
 /** The modules of the last release that tests import, by name. Paths begin in `services/node/src`. */
 const modules = {
   history: '../../features/src/past/history/history.ts',
-  library: '../../network/src/library/index.ts',
+  // The library reads its version from the file `package.json` two folders up.
+  'library/index': '../../network/src/library/index.ts',
   policy: '../../features/src/core/policy/index.ts',
   'record-kinds': '../../features/src/record-kinds.ts',
 };
