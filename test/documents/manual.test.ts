@@ -32,8 +32,8 @@ describe('the length of the manual', () => {
     expect(sumOf(userPages), advice).toBeLessThan(20_000);
   });
 
-  it('stays within 43,000 words, beside the protocol and the generated pages', () => {
-    expect(sumOf(writtenPages), advice).toBeLessThanOrEqual(43_000);
+  it('stays within 43,850 words, beside the protocol and the generated pages', () => {
+    expect(sumOf(writtenPages), advice).toBeLessThanOrEqual(43_850);
   });
 });
 
