@@ -28,6 +28,9 @@ export interface Receipt {
   readonly isOpen: boolean;
 }
 
+/** Returns the receipt for the keys of one problem and one receiver, if its message is still owed. */
+export type OwedReceipt = (keys: readonly string[]) => Receipt | undefined;
+
 /** What a sender needs to word the end of a problem that it has never seen. */
 export interface EndedProblem extends Pick<Finding, 'node' | 'id' | 'cause' | 'severity' | 'name' | 'text'> {
   readonly subjectType: Finding['subject']['type'];

@@ -7,11 +7,11 @@
  */
 import { createHash } from 'node:crypto';
 import type { NodeId, Now } from '@starling/gossip';
-import type { Receipt } from '../common/receipts-record.js';
+import type { OwedReceipt, Receipt } from '../common/receipts-record.js';
 import { sinkIdOf, type SinkIdentity } from './addresses.js';
 import type { DeliveryQueue } from './delivery-queue.js';
 import type { Announcement, Restatement } from './notification-plan.js';
-import { type OwedReceipt, ownNoteOf, receiptKeysOf, type Receipts } from './receipts.js';
+import { ownNoteOf, receiptKeysOf, type Receipts } from './receipts.js';
 import type { SenderView } from './sender-view.js';
 import { turnMs, Turns } from './turns.js';
 

@@ -9,7 +9,7 @@ import { causeWaitMs } from '../../core/causes/grouping.js';
 import { type Problem, type Problems, rootOf } from '../../core/incidents/problem.js';
 import { isAbsence, isHarm, isLateness, isTransient } from '../../core/findings/finding-kinds.js';
 import { allExceptions, type ExceptionSwitch, holds } from '../../core/findings/exceptions.js';
-import type { Receipt } from '../common/receipts-record.js';
+import type { OwedReceipt, Receipt } from '../common/receipts-record.js';
 import { receiverNameOf } from './addresses.js';
 import {
   absenceAwaitsLateNodes,
@@ -22,7 +22,6 @@ import { type IncidentSummary, type MessageItem, readNote } from './message.js';
 import { MissedFaults } from './missed-faults.js';
 import { announcedHarmOf, type KnownProblem, maxLagMs, ProblemNews, replacedCausesOf } from './problem-news.js';
 import { followUps, type Reason } from './reason.js';
-import type { OwedReceipt } from './receipts.js';
 import type { Addressee } from './recipients.js';
 import type { Routing } from './routing.js';
 import { Spacing } from './spacing.js';

@@ -13,11 +13,11 @@ import type { Finding } from '@starling/contract';
 import { completeFinding } from '../../core/findings/finder.js';
 import type { ProblemEnd } from '../../core/incidents/problem.js';
 import { type WithdrawalReason, withdrawalTexts } from '../../core/rules/withdrawals.js';
-import { type EndedProblem, receiptLimits } from '../common/receipts-record.js';
+import { type EndedProblem, type OwedReceipt, receiptLimits } from '../common/receipts-record.js';
 import type { SinkIdentity } from './addresses.js';
 import { type MessageItem, readNote } from './message.js';
 import type { Restatement } from './notification-plan.js';
-import { type OwedReceipt, ownNoteOf, receiptKeysOf, type Receipts } from './receipts.js';
+import { ownNoteOf, receiptKeysOf, type Receipts } from './receipts.js';
 import type { SenderView } from './sender-view.js';
 import { keyOf, type ToldCounts } from './told-counts.js';
 

@@ -26,9 +26,6 @@ export function receiptKeysOf(finding: Finding, sink: SinkIdentity): string[] {
   return possibleIdsOf(sink).map((id) => receiptKeyOf(finding, id));
 }
 
-/** Returns the receipt for the keys of one problem and one receiver, if its message is still owed. */
-export type OwedReceipt = (keys: readonly string[]) => Receipt | undefined;
-
 /** Returns true if the receiver has got no message about this occurrence of the problem, and should have. */
 export function lacksAlert(receipt: Receipt | undefined, occurrence: number | undefined): boolean {
   if (receipt === undefined || receipt.occurrence !== occurrence) return false;
