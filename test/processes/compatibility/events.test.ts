@@ -1,6 +1,6 @@
 /** Events and changed values between real programs, beside a node and a program of the last release. */
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -42,7 +42,8 @@ async function start(name: string, seed: string, listen = '127.0.0.1:0'): Promis
 
 /** Runs a program in a process of its own, and returns the lines that the program prints. */
 function run(from: string, name: string, seed: string, body: string): string[] {
-  writeFileSync(site.file(name, 'node.env'), `STARLING_SEEDS=${seed}\n`, { flag: 'a' });
+  const settings = site.file(name, 'node.env');
+  writeFileSync(settings, readFileSync(settings, 'utf8').replace(/^STARLING_SEEDS=.*/m, `STARLING_SEEDS=${seed}`));
   const script = `const { startNetwork } = await import(${JSON.stringify(from)});
     const network = await startNetwork({ dir: '${name}', listen: '127.0.0.1:0' });
     ${body}`;
