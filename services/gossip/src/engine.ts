@@ -10,7 +10,7 @@ import { type EngineStatistics, storeStatisticsOf } from './engine-statistics.js
 import type { NodeId } from './format/bytes.js';
 import { encodeFarewell } from './format/farewell.js';
 import type { Input, Now, RememberedPeer } from './input.js';
-import { onMessage } from './messages.js';
+import { dispatchMessage, onMessage } from './messages.js';
 import type { Output } from './output.js';
 import { Parts } from './parts.js';
 import type { Capability } from './state/capabilities.js';
@@ -29,7 +29,7 @@ class GossipEngine implements Engine {
   readonly #parts: Parts;
 
   constructor(config: EngineConfig) {
-    this.#parts = new Parts(config);
+    this.#parts = new Parts(config, dispatchMessage);
   }
 
   step(input: Input, now: Now): Output[] {

@@ -14,6 +14,7 @@ import { WatchedNodes } from './dissemination/watched-nodes.js';
 import { kinds } from './format/bundle.js';
 import type { NodeId } from './format/bytes.js';
 import { decodeMessage } from './format/codec.js';
+import type { Message } from './format/message.js';
 import type { PeerLoss, RevokedIds } from './input.js';
 import { ConnectionManager, peerCloseCodes } from './membership/connection-manager.js';
 import { Dismissals } from './membership/dismissals.js';
@@ -21,13 +22,14 @@ import { FailureDetector } from './membership/failure-detector.js';
 import { LostPeers } from './membership/lost-peers.js';
 import { Overlay } from './membership/overlay.js';
 import { storeViewDigest, ViewComparison } from './membership/view-digest.js';
-import { dispatchMessage } from './messages.js';
 import { EventLog } from './programs/event-log.js';
 import { Turns } from './programs/turns.js';
 import { Questions } from './questions/questions.js';
 import { Context } from './state/context.js';
 import type { Origin } from './state/origin.js';
 import type { PeerConnection } from './state/peers.js';
+
+type MessageHandler = (parts: Parts, peer: PeerConnection, message: Message) => void;
 
 export class Parts {
   readonly context: Context;
@@ -52,7 +54,11 @@ export class Parts {
   readonly eventLog: EventLog;
   readonly turns: Turns;
 
-  constructor(config: EngineConfig) {
+  readonly #dispatchMessage: MessageHandler;
+
+  /** `dispatchMessage` gets the messages that have arrived during a handshake, once the handshake is complete. */
+  constructor(config: EngineConfig, dispatchMessage: MessageHandler) {
+    this.#dispatchMessage = dispatchMessage;
     this.context = new Context(config);
     this.outbox = new Outbox(this.context);
     this.liveSamples = new LiveSamples(this.context, this.outbox);
@@ -182,7 +188,7 @@ export class Parts {
     this.idleMode.onEvent();
     for (const bytes of peer.earlyMessages.splice(0)) {
       const message = decodeMessage(bytes);
-      if (message !== null && peer.phase === 'connected') dispatchMessage(this, peer, message);
+      if (message !== null && peer.phase === 'connected') this.#dispatchMessage(this, peer, message);
     }
   }
 
