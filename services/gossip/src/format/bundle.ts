@@ -210,7 +210,7 @@ function readKinds(reader: Reader): readonly number[] {
     reader.skip(reader.varintUpTo(limits.maxBundleBytes));
     if (kind <= last) reader.fail();
     last = kind;
-    if (count === 1 && kind === kinds.sample) return sampleOnly;
+    if (count === 1) return kind === kinds.sample ? sampleOnly : [kind];
     found.push(kind);
   }
   // Copy the array, because it is stored, and an array that grew by `push` has room for 17 numbers.

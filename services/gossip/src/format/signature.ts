@@ -39,23 +39,19 @@ const smallOrderY = [
 /** Whether the lengths are right, S < L, and the points A and R are canonical and not of small order. */
 export function isSignatureWellFormed(publicKey: Uint8Array, signature: Uint8Array): boolean {
   if (publicKey.length !== 32 || signature.length !== 64) return false;
-  return (
-    compare(signature.subarray(32), order, 0xff) < 0 &&
-    isPointWellFormed(publicKey) &&
-    isPointWellFormed(signature.subarray(0, 32))
-  );
+  return compare(signature, 32, order, 0xff) < 0 && isPointWellFormed(publicKey) && isPointWellFormed(signature);
 }
 
-function isPointWellFormed(point: Uint8Array): boolean {
-  // The highest bit is the sign of x, and no part of y.
-  const compareY = (other: Uint8Array): number => compare(point, other, 0x7f);
-  return compareY(prime) < 0 && smallOrderY.every((small) => compareY(small) !== 0);
+/** The point is in the first 32 bytes. Their highest bit is the sign of x, and no part of y. */
+function isPointWellFormed(bytes: Uint8Array): boolean {
+  for (const small of smallOrderY) if (compare(bytes, 0, small, 0x7f) === 0) return false;
+  return compare(bytes, 0, prime, 0x7f) < 0;
 }
 
-/** Compares 32 bytes, little-endian. Of the highest byte of `a`, only the bits of `highMask` count. */
-function compare(a: Uint8Array, b: Uint8Array, highMask: number): number {
-  let difference = ((a[31] as number) & highMask) - (b[31] as number);
-  for (let i = 30; i >= 0 && difference === 0; i--) difference = (a[i] as number) - (b[i] as number);
+/** Compares 32 bytes of `a` from `offset` with `b`, little-endian. Of the highest byte of `a`, only the bits of `highMask` count. */
+function compare(a: Uint8Array, offset: number, b: Uint8Array, highMask: number): number {
+  let difference = ((a[offset + 31] as number) & highMask) - (b[31] as number);
+  for (let i = 30; i >= 0 && difference === 0; i--) difference = (a[offset + i] as number) - (b[i] as number);
   return difference;
 }
 

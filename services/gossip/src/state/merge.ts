@@ -37,17 +37,15 @@ export function mergeBundle(origin: Origin, stored: StoredBundle): DroppedRecord
   return dropBeyondLimits(origin);
 }
 
-/** The usual case: a sample replaces the previous sample. */
+/** The usual case: a lone record, such as a sample or a batch of events, replaces the previous record of its kind. */
 function replaceNewest(origin: Origin, stored: StoredBundle): boolean {
   const newest = origin.bundles[0];
-  if (newest === undefined || !isSampleOnly(stored.currentKinds) || !isSampleOnly(newest.currentKinds)) return false;
+  if (newest?.currentKinds.length !== 1 || stored.currentKinds.length !== 1) return false;
+  if (newest.currentKinds[0] !== stored.currentKinds[0]) return false;
+  if (stored.currentKinds[0] !== kinds.sample) origin.lastFingerprint = -1;
   newest.currentKinds = empty;
   origin.bundles[0] = stored;
   return true;
-}
-
-function isSampleOnly(recordKinds: readonly number[]): boolean {
-  return recordKinds.length === 1 && recordKinds[0] === kinds.sample;
 }
 
 function insert(origin: Origin, stored: StoredBundle): void {

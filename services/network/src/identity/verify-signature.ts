@@ -4,7 +4,7 @@
  * a burst does not block the event loop.
  */
 import { createPublicKey, type KeyObject, verify } from 'node:crypto';
-import { BoundedMap, isSignatureWellFormed, limits, type NodeId, toHex } from '@starling/gossip';
+import { BoundedMap, isSignatureWellFormed, limits } from '@starling/gossip';
 
 /**
  * Imported keys that are cached; each takes under a kilobyte and saves a tenth of a verification. Nodes publish in turn,
@@ -25,17 +25,18 @@ export type VerifySignature = (
 ) => boolean | Promise<boolean>;
 
 export function createSignatureVerifier(capacity: number = maxKeys): VerifySignature {
-  const keys = new BoundedMap<NodeId, KeyObject>(capacity);
-  let checksThisTurn = 0;
+  const keys = new BoundedMap<string, KeyObject>(capacity);
+  let recentChecks = 0;
   return (publicKey, message, signature, thread) => {
     // Reject non-canonical encodings and small-order points, on which libraries disagree.
     // For the rest, OpenSSL verifies the same (cofactorless) equation as all others.
     if (!isSignatureWellFormed(publicKey, signature)) return false;
     const key = keyOf(keys, publicKey);
     if (key === null) return false;
-    if (checksThisTurn === 0) setImmediate(() => (checksThisTurn = 0));
-    checksThisTurn += 1;
-    const isOnMainThread = thread === undefined ? checksThisTurn <= maxSyncChecksPerTurn : thread === 'main';
+    recentChecks += 1;
+    // Resetting the count after every check would give each lone bundle a further turn of the event loop.
+    if (recentChecks === maxSyncChecksPerTurn / 2) setImmediate(() => (recentChecks = 0));
+    const isOnMainThread = thread === undefined ? recentChecks <= maxSyncChecksPerTurn : thread === 'main';
     if (isOnMainThread) return verifySync(message, key, signature);
     return new Promise((resolve) =>
       verify(null, message, key, signature, (error, valid) => resolve(error === null && valid)),
@@ -51,10 +52,12 @@ function verifySync(message: Uint8Array, key: KeyObject, signature: Uint8Array):
   }
 }
 
-/** Returns the key from the cache, which evicts the least recently used one. Null for an invalid key. */
-function keyOf(keys: BoundedMap<NodeId, KeyObject>, publicKey: Uint8Array): KeyObject | null {
-  const name = toHex(publicKey);
-  const key = keys.get(name) ?? importKey(publicKey);
+/** Returns the key from the cache, which evicts the oldest key. Null for an invalid key. */
+function keyOf(keys: BoundedMap<string, KeyObject>, publicKey: Uint8Array): KeyObject | null {
+  const name = Buffer.from(publicKey.buffer, publicKey.byteOffset, publicKey.length).toString('latin1');
+  const known = keys.get(name);
+  if (known !== undefined) return known;
+  const key = importKey(publicKey);
   if (key !== null) keys.set(name, key);
   return key;
 }
