@@ -145,6 +145,8 @@ export const limits = {
   /** How often, and to how many peers at a time, IHAVEs are sent. */
   announceIntervalMs: 300,
   announcePeers: 2,
+  /** Minimum time from the last IHAVEs until events or changed values cause the next ones, which may go to all peers. */
+  dataAnnounceIntervalMs: 1_000,
   /** IHAVEs in one message. */
   maxIHaves: 2_048,
   /** A route must be shorter by this many hops to replace the parent. */

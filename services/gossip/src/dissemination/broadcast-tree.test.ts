@@ -10,6 +10,7 @@ import {
   sampleOf,
   toyKey,
 } from '../../../../test/support/core-rig.js';
+import { encodeBatch, eventsKind } from '../format/events.js';
 import { limits } from '../limits.js';
 
 describe('a bundle', () => {
@@ -44,6 +45,20 @@ describe('a bundle', () => {
       expect(iHaves.length).toBeGreaterThanOrEqual(3);
       expect(iHaves[0]).toMatchObject({ incarnation: 1, hops: 1 });
     }
+  });
+
+  it('with events is announced soon after a pause, and once a second while events flow', () => {
+    const { rig, a, b, c } = createTreeRig();
+    for (const connection of [b, c]) rig.receive(connection, { type: 'prune', prefixes: [prefix] });
+    const announcedAt: number[] = [];
+    for (let number = 1; number <= 25; number++) {
+      const records = [{ kind: eventsKind, payload: encodeBatch({ number, sinceFirstMs: 0 }, []) }];
+      rig.push(a, [bundleOf(origin, { sequence: 1 + number, records })]);
+      rig.clear();
+      rig.advance(100);
+      if ([b, c].some((peer) => messagesOfType(rig, peer, 'ihave').length > 0)) announcedAt.push(100 * number);
+    }
+    expect(announcedAt).toEqual([300, 1_300, 2_300]);
   });
 
   it('is pushed again to a peer that sent a graft, with those that it lacks', () => {

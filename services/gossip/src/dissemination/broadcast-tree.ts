@@ -45,6 +45,7 @@ export class BroadcastTree {
   /** Origins to prune, collected for `pruneDelayMs`. */
   readonly #redundant = new Map<PeerConnection, Origin[]>();
   #announceIndex = 0;
+  #announcedAtMs = Number.NEGATIVE_INFINITY;
   /** An urgent record, and an answer to a roll call, must also reach nodes whose parent has died. */
   #announcesToAll = false;
 
@@ -95,7 +96,8 @@ export class BroadcastTree {
     const isUrgent = nowMs < rollCallUntilMs || (maySaveWork && !stored.bundle.has(kinds.sample));
     this.#announcesToAll ||= isUrgent && slowdown.factor === 1;
     const delayFactor = slowdown.factor * (isUrgent ? 1 : rest.delayFactor);
-    timers.setNoLaterThan('announce', nowMs + delayFactor * limits.announceIntervalMs);
+    const earliestMs = isData ? this.#announcedAtMs + limits.dataAnnounceIntervalMs : nowMs;
+    timers.setNoLaterThan('announce', Math.max(earliestMs, nowMs + delayFactor * limits.announceIntervalMs));
   }
 
   /** Most copies of a flood are duplicates, so a slowed node leaves most peers to announcements (PROTOCOL 8.19). */
@@ -354,6 +356,7 @@ export class BroadcastTree {
     const peers = this.#context.peers.connected();
     const count = this.#announcesToAll ? peers.length : Math.min(limits.announcePeers, peers.length);
     this.#announcesToAll = false;
+    this.#announcedAtMs = this.#context.nowMs;
     for (let i = 0; i < count; i++) {
       this.#announceIndex = (this.#announceIndex + 1) % peers.length;
       this.#announceTo(peers[this.#announceIndex] as PeerConnection);
