@@ -84,7 +84,8 @@ onMounted(() => {
           v-if="known !== null && page.pastMs === null"
           :name="name"
           :selectors="[{ node: selectorOfNode(network.view.value, nodeId), rule: '' }]"
-          :findings="findings"
+          :findings="listed"
+          :machine="known.node"
         />
       </div>
       <p class="facts secondary" data-testid="machine-facts">{{ facts.join(' · ') }}</p>
@@ -100,18 +101,18 @@ onMounted(() => {
             >
 
             <QuietNote :findings="[finding]" />
-            <SilenceNote :findings="[finding]" />
+            <SilenceNote :findings="[finding]" has-silence-list />
             <FindingLink :finding="finding" />
             <button v-if="charts?.has(finding)" type="button" class="link" @click="charts?.show(finding)">
               Show chart
             </button>
-            <ForgetButton
-              v-if="finding === listed[0] && known && isDown(known.node.state) && page.pastMs === null"
-              :node-id="nodeId"
-              :name="name" /><ChangesBefore :findings="[finding]"
+            <ChangesBefore :findings="[finding]"
           /></span>
         </li>
       </ul>
+      <p v-if="known !== null && isDown(known.node.state) && page.pastMs === null">
+        <ForgetButton :node-id="nodeId" :name="name" />
+      </p>
       <MachineRoles v-if="known !== null" :node-id="nodeId" />
       <MachineBadge v-if="known !== null" class="badge" :proof="proof" />
     </header>
