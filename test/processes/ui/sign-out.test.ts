@@ -1,11 +1,14 @@
-/** Tests with real nodes and gateways that a sign-out lasts, and in a real browser what its user sees. */
+/** Tests with real nodes and gateways that a session ends, and in a real browser what its user sees. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { paths, type Session } from '@starling/contract';
 import type { Page } from 'playwright-core';
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { sessionLifetimeMs } from '../../../services/gateway/src/token.js';
 import { deadlineMs, type Gateway, startGateway, today } from '../compatibility/programs.js';
 import { type NodeProcess, ProcessNetwork } from '../integration/node-process.js';
+import { isInstalled } from '../../support/installed.mjs';
+import { proxyLogin, startRealProxy } from '../../support/real-proxies.js';
 import { expectReadable } from './accessibility.js';
 import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.js';
 
@@ -19,8 +22,11 @@ beforeEach(async () => {
 });
 afterEach(() => network.close());
 
-function gatewayOf(node: NodeProcess): Promise<Gateway> {
-  return startGateway(network, today.gateway, [node], { STARLING_GATEWAY_TOKEN_FILE: join(network.folder, 'token') });
+function gatewayOf(node: NodeProcess, more: Readonly<Record<string, string>> = {}): Promise<Gateway> {
+  return startGateway(network, today.gateway, [node], {
+    STARLING_GATEWAY_TOKEN_FILE: join(network.folder, 'token'),
+    ...more,
+  });
 }
 
 /** Returns the cookie of a new session. */
@@ -110,5 +116,39 @@ it.skipIf(browserSkipReason !== '')(
     await expectReadable(page);
     await warning.getByRole('button', { name: 'Close' }).click();
     await page.getByLabel('Token').waitFor();
+  },
+);
+
+it.skipIf(browserSkipReason !== '' || !isInstalled('nginx'))(
+  `with the stored scope remote, a page behind a proxy needs a session, and is emptied when that session expires${browserSkipReason}`,
+  async () => {
+    const [browser, node] = await Promise.all([launchBrowser(), network.start('host-1', [])]);
+    onTestFinished(() => closeBrowser(browser));
+    await node.self();
+    const clock = join(network.folder, 'clock.cjs');
+    const later = `() => now() + ${sessionLifetimeMs}`;
+    writeFileSync(clock, `const { now } = Date; process.on('SIGUSR2', () => (Date.now = ${later}));`);
+    const gateway = await gatewayOf(node, {
+      STARLING_GATEWAY_TOKEN_SCOPE: 'remote',
+      NODE_OPTIONS: `--require ${clock}`,
+    });
+    const proxy = await startRealProxy('nginx', Number(new URL(gateway.url).port));
+    onTestFinished(() => proxy.stop());
+    const options = { ignoreHTTPSErrors: true, httpCredentials: proxyLogin };
+    const { page } = await openPage(browser, `https://127.0.0.1:${proxy.port}/starling/?view=list`, options);
+    const signInAgain = async (): Promise<void> => {
+      await page.getByLabel('Token').waitFor();
+      expect(await page.getByTestId('node-row').count()).toBe(0);
+      await page.getByLabel('Token').fill(token);
+      await page.getByLabel('Token').press('Enter');
+      await page.getByTestId('node-row').waitFor();
+    };
+    expect(await statusAt(gateway, '')).toBe(401);
+    await signInAgain();
+
+    const reloaded = page.waitForEvent('load');
+    gateway.process.signal('SIGUSR2');
+    await reloaded;
+    await signInAgain();
   },
 );
