@@ -80,10 +80,12 @@ import { formerNodesFile } from '../../../services/telemetry/src/view/past/forme
 import { formerNode, stalls } from './presence-samples.js';
 import { stallsFile } from '../../../services/monitor/src/members/presence/stall-watch.js';
 import { decodeSilence, encodeSilence, silencesKind } from '../../../services/monitor/src/alerting/silences/record.js';
+import { cancellationsFile } from '../../../services/monitor/src/alerting/silences/own-cancellations.js';
 import { removedMachinesFile } from '../../../services/telemetry/src/series/removed-machines.js';
 import { lossesFile } from '../../../services/telemetry/src/series/store/losses.js';
 import { workloadChangesFile } from '../../../services/monitor/src/kubernetes/workloads/lasting-changes.js';
 import { usualSharesFile } from '../../../services/monitor/src/traffic/requests/usual-shares.js';
+import { silence } from './silence-sample.js';
 import { keyOfSeed } from '../../support/seeded-key.js';
 import { containerRuns, storedName } from './host-samples.js';
 import { storedIncidents } from './incidents-sample.js';
@@ -303,15 +305,6 @@ export const operatorSamples: Readonly<Record<string, Sample>> = {
 };
 
 const revocations = [{ name: 'web-4', node: nodeId, key: 'cd'.repeat(16), atMs: timeMs }];
-const silence = {
-  node: 'web-2',
-  label: 'zone=a',
-  rule: 'missing',
-  reason: 'repair',
-  by: 'web-1',
-  client: { name: 'web-3', key: 'cd'.repeat(16) },
-};
-
 /** The files of the data directory. */
 export const samples: Readonly<Record<string, Sample>> = {
   'changes.json': stateSample(journalFile, {
@@ -464,7 +457,10 @@ export const samples: Readonly<Record<string, Sample>> = {
   ),
   checkpoint: checkpointSample,
   'series-0': seriesSample,
-  'series-losses.json': textSample(JSON.stringify, (text) => parseState(lossesFile, text), seriesLosses),
+  'series-losses.json': {
+    ...textSample(JSON.stringify, (text) => parseState(lossesFile, text), { ...seriesLosses, beganAtMs: timeMs }),
+    expectedFromRelease: seriesLosses,
+  },
   'workload-changes.json': stateSample(workloadChangesFile, {
     scope: 'a',
     reports: [{ name: 'shop/web', state: 'rollout', isOverdue: false, sinceMs: timeMs, reason: '' }],
@@ -482,6 +478,7 @@ export const samples: Readonly<Record<string, Sample>> = {
   'removed-machines.json': textSample(JSON.stringify, (text) => parseState(removedMachinesFile, text), [
     { name: 'web-2', untilMs: timeMs },
   ]),
+  'cancellations.json': stateSample(cancellationsFile, [{ key: '0123abcd', version: timeMs, expiresAtMs: timeMs + 1 }]),
   'former-nodes.json': stateSample(formerNodesFile, [formerNode]),
   'stalls.json': textSample(JSON.stringify, (text) => parseState(stallsFile, text), stalls),
   'sign-outs.json': replicaSample(

@@ -1,55 +1,18 @@
 /** What people write, on a real node whose data directory is a small disk that becomes read-only or full. */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ChangesResponse, PolicyResponse, SilencesResponse } from '@starling/contract';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
-import { main } from '../../../services/cli/src/main.js';
-import { cluster, type NodeProcess, ProcessNetwork } from './node-process.js';
+import { caps, openNetwork, run, startCapped, urlOf } from './capped-node.js';
+import { cluster, type NodeProcess } from './node-process.js';
 import { get, poll } from './notifying-hosts.js';
 
 const canMount = spawnSync('unshare', ['--mount', 'true']).status === 0;
-/** A node ends when it takes more memory or CPU time than this. */
-const caps = ['prlimit', `--data=${2 ** 30}`, '--cpu=60'];
 const policyText = (above: number): string =>
   `rules:\n  queue: { metric: queue_length, text: The queue is long, above: ${above} }\n`;
 const deepYaml = `rules:\n  a:\n    ${'- '.repeat(5_000)}x\nchecks: {}\n`;
-
-async function run(...args: string[]): Promise<{ code: number; output: string }> {
-  let output = '';
-  for (const stream of [process.stdout, process.stderr])
-    vi.spyOn(stream, 'write').mockImplementation((text) => Boolean((output += String(text))));
-  const code = await main(args).finally(() => vi.restoreAllMocks());
-  return { code, output };
-}
-
-async function openNetwork(): Promise<{ network: ProcessNetwork; write: (name: string, text: string) => string }> {
-  const network = await ProcessNetwork.open();
-  onTestFinished(() => network.close());
-  const write = (name: string, text: string): string => {
-    writeFileSync(join(network.folder, name), text);
-    return join(network.folder, name);
-  };
-  return { network, write };
-}
-
-async function startCapped(
-  network: ProcessNetwork,
-  settings: Record<string, string>,
-  prefix: string[] = [],
-): Promise<NodeProcess> {
-  const program = await network.prepare('web-1', [], {
-    STARLING_SAMPLE_INTERVAL: '200ms',
-    STARLING_API_PLAINTEXT: 'true',
-    ...settings,
-  });
-  const node = network.run({ ...program, prefix: [...prefix, ...caps] });
-  const sequenceOf = async (): Promise<number> =>
-    (await get<{ node: { sequence: number } }>(node, '/v1/self'))?.node.sequence ?? 0;
-  await expect.poll(sequenceOf, poll).toBeGreaterThan(0);
-  return node;
-}
 
 /** Mounts a tmpfs in a new mount namespace. Returns the command that enters the namespace. */
 async function mountDisk(folder: string): Promise<string[]> {
@@ -60,8 +23,6 @@ async function mountDisk(folder: string): Promise<string[]> {
   await new Promise((resolve) => holder.stdout.once('data', resolve));
   return ['nsenter', '--target', String(holder.pid), '--mount'];
 }
-
-const urlOf = (node: NodeProcess): string => `http://127.0.0.1:${node.program.apiPort}`;
 
 async function post(node: NodeProcess, path: string): Promise<unknown> {
   const answer = await fetch(`${urlOf(node)}${path}`, { method: 'POST' });
@@ -107,6 +68,11 @@ it.runIf(canMount)(
       /(\S+) .*The queue is long/.exec((await command('incidents')).output)?.[1];
     await expect.poll(incidentOf, poll).toBeDefined();
     const incident = (await incidentOf()) ?? '';
+    for (const args of [
+      ['ack', incident],
+      ['ack', incident, '--withdraw'],
+    ])
+      expect(await command(...args), args.join(' ')).toMatchObject({ code: 0 });
     const silence = (reason: string): string[] => [
       'silence',
       '--rule',
@@ -158,13 +124,19 @@ it.runIf(canMount)(
   },
 );
 
-it('cancelled silences take no room, and a full journal counts the marks that it drops', async () => {
+it('cancelled silences take no room and do not return, and a full journal counts the marks that it drops', async () => {
   const { network } = await openNetwork();
   let node = await startCapped(network, { STARLING_CHANGES: 'false' });
-  for (let count = 0; count < 200; count++) {
-    const { silences } = (await post(node, '/v1/silences?node=web-1&for=2h')) as SilencesResponse;
-    await post(node, `/v1/silences/${silences[0]?.id}/cancel`);
-  }
+  const add = async (): Promise<string | undefined> =>
+    ((await post(node, '/v1/silences?node=web-1&for=2h')) as SilencesResponse).silences[0]?.id;
+  const startPeer = (): Promise<NodeProcess> =>
+    network.start('web-2', [node.address], { STARLING_SAMPLE_INTERVAL: '200ms' });
+  let peer = await startPeer();
+  const missed = await add();
+  await expect.poll(() => peer.get('/v1/silences'), poll).toMatchObject({ silences: [{ id: missed }] });
+  await peer.kill('SIGTERM');
+  await post(node, `/v1/silences/${missed}/cancel`);
+  for (let count = 0; count < 200; count++) await post(node, `/v1/silences/${await add()}/cancel`);
   for (let count = 0; count < 30; count++) await post(node, `/v1/changes?text=${String(count).padEnd(100, 'x')}`);
   await node.kill();
   node = await startCapped(network, { STARLING_CHANGES: 'false' });
@@ -174,6 +146,9 @@ it('cancelled silences take no room, and a full journal counts the marks that it
     return changes.length + omitted;
   };
   await expect.poll(countMarks, poll).toBe(30);
+  peer = await startPeer();
+  await expect.poll(() => peer.get('/v1/silences'), poll).toMatchObject({ silences: [] });
+  expect(await get(node, '/v1/silences')).toMatchObject({ silences: [] });
 });
 
 it('a deeply nested file and a file with thousands of errors get a short refusal, and the last good policy stays', async () => {

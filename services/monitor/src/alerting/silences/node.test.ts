@@ -31,8 +31,8 @@ const findings = [
  * Starts the silences feature of one node. `members` are the other nodes that it knows, with the silences that they
  * publish.
  */
-async function start(files = new Map<string, string>()) {
-  const self = { ...createSigner(), name: 'self', cluster: 'starling' };
+async function start(files = new Map<string, string>(), signer = createSigner()) {
+  const self = { ...signer, name: 'self', cluster: 'starling' };
   const now = { monotonicMs: 0, wallMs: Date.UTC(2026, 11, 23) };
   const members = new Map<string, readonly ReplicatedEntry[]>();
   const revoked = new Set<string>();
@@ -325,7 +325,10 @@ describe('another node', () => {
 });
 
 it('200 cancelled silences leave room, and a node that has missed a cancellation does not bring its silence back', async () => {
-  const [node, absent] = [await start(), await start()];
+  const files = new Map<string, string>();
+  const signer = createSigner();
+  let node = await start(files, signer);
+  const absent = await start();
   const add = async (): Promise<string | undefined> => (await node.add({ node: 'web-1' })).silences[0]?.id;
   const first = await add();
   absent.receive(node.id, node.published());
@@ -337,6 +340,10 @@ it('200 cancelled silences leave room, and a node that has missed a cancellation
   }
   expect(node.published().map(({ key }) => key)).not.toContain(first);
   expect(absent.muted()).toContain('web/missing');
+  const { wallMs } = node.now;
+  await expect.poll(() => files.get('silences.json')).toBeDefined();
+  node = await start(files, signer);
+  node.now.wallMs = wallMs;
   node.receive(absent.id, outdated);
   absent.now.wallMs = node.now.wallMs;
   absent.receive(node.id, node.published());

@@ -32,7 +32,7 @@ import { MuteAnnouncements, SilenceAnnouncements } from './announcements.js';
 import { watchForClockJump } from './clock-jumps.js';
 import { attachSilences, endlessSilencesOf, openWindowsOf, silencesOf } from './findings.js';
 import { withCurrentRules } from './former-rules.js';
-import { OwnCancellations } from './own-cancellations.js';
+import { cancellationsFile, OwnCancellations } from './own-cancellations.js';
 import { describeEntry, encodeSilence, silencesKind } from './record.js';
 import { readSilenceRequest } from './request.js';
 import { checkRuleName } from './rule-names.js';
@@ -53,7 +53,7 @@ export const silencesFeature: Feature<typeof settings, OwnNeeds> = {
   settings,
   start: async (ownContext) => {
     const context = { ...ownContext, clock: majorityClockOf(ownContext.clock) };
-    const cancellations = new OwnCancellations(context.self.id);
+    const cancellations = new OwnCancellations(context.self.id, await context.state(cancellationsFile));
     const replica: Replica = await replicateMemberEntries(context, silencesKind, {
       describeDisplaced: describeEntry,
       onChange: (entries) => {
