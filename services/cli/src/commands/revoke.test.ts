@@ -174,3 +174,12 @@ it('the list of invitations names the senders of notifications that have not joi
   await main(['invitations', '--url', url, '--dir', folder.path]);
   expect(write).toHaveBeenCalledWith(expect.stringContaining('but have not joined: web-4.'));
 });
+
+it('takes the keys from the list of nodes, without a request for each node', async () => {
+  const { answers, list, revoke, signed } = await setUp();
+  const key = 'ef'.repeat(16);
+  list(stolen);
+  answers.set(paths.nodes, { ...(answers.get(paths.nodes) as object), keys: { [stolen]: key } });
+  expect((await revoke(stolen)).output).not.toContain('Cannot read the key');
+  expect(signed()).toMatchObject([{ node: stolen, key }]);
+});

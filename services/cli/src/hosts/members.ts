@@ -16,9 +16,13 @@ export async function fetchKeyedNodes(
   api: ApiClient,
   onError: (error: unknown, node: Omit<KeyedNode, 'key'>) => void,
 ): Promise<KeyedNode[]> {
-  const { nodes } = await api.ask('listNodes');
-  const waiting = nodes.values();
-  const found: KeyedNode[] = [];
+  const { nodes, keys = {} } = await api.ask('listNodes');
+  const found = nodes.flatMap((node): KeyedNode | [] => {
+    const key = keys[node.id];
+    return key === undefined ? [] : { ...node, key };
+  });
+  // A node of 0.9.0 lists no keys, so each record is read.
+  const waiting = nodes.filter(({ id }) => keys[id] === undefined).values();
   const work = async (): Promise<void> => {
     for (const node of waiting)
       await api.ask('getNodeRecord', {}, node.id).then(

@@ -84,9 +84,24 @@ export const selfResponse = object({
   refused: rejectionCounts,
 });
 
+const keys = {
+  type: 'object',
+  additionalProperties: { type: ['string', 'null'] },
+  description:
+    "The key of each node's certificate as a revocation names it, by node id; null for a shared certificate. Absent for a past moment",
+} as const;
+
 export const nodesResponse = object(
-  { asOf, counts, agreement, metrics: metricDefinitions, nodes: { type: 'array', items: node }, findings: findingList },
-  ['findings'],
+  {
+    asOf,
+    counts,
+    agreement,
+    metrics: metricDefinitions,
+    nodes: { type: 'array', items: node },
+    findings: findingList,
+    keys,
+  },
+  ['findings', 'keys'],
 );
 
 export const findingsResponse = object({ asOf, findings: findingList });

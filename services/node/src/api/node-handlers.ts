@@ -99,6 +99,7 @@ function presentNodes(view: NetworkReader, findings: FindingsReader): LazyBody<N
     ...(view.asOf().isTelemetryOnly !== true && { findings: findings.recent() }),
     nodes: nodes(),
     counts: () => counts,
+    keys: () => view.ownKeys(),
     metrics: () => ({ ...metricsBefore, ...view.metrics() }),
   };
 }

@@ -114,8 +114,8 @@ export interface KnownNetwork {
   nodeCount(): number;
   /** Returns a member with its newest published values, or null if the member is unknown. */
   node(id: NodeId): NodeSummary | null;
-  /** Returns the definitions of the metrics that these nodes report, by metric id. */
-  metrics(nodes: readonly NodeId[]): Record<string, MetricInfo>;
+  /** Returns the definitions of the metrics that these nodes report, by metric id. `idPrefix` selects among the ids. */
+  metrics(nodes: readonly NodeId[], idPrefix?: string): Record<string, MetricInfo>;
   /**
    * Returns the latest record of this kind that a node has published; undefined if there is none, or if it cannot be
    * decoded.

@@ -79,6 +79,8 @@ export interface NetworkReader {
   mapSignedIncidents<Result>(map: IncidentMapper<Result>, node?: NodeId): Promise<Result[]>;
   /** The definitions of the metrics of these nodes, or of all, by the ids in their `values`. */
   metrics(nodes?: readonly NodeId[]): Record<string, MetricInfo>;
+  /** The id of the key in each node's certificate; null if many nodes share that certificate. */
+  ownKeys(): Record<NodeId, string | null>;
   /** The id of the node with this id or name; null if there is none. @throws ProblemError if several nodes have the name */
   findId(idOrName: string): NodeId | null;
   /** Null for an unknown node, as are `detail` and `proof`. `metrics` selects among the values. */

@@ -223,10 +223,18 @@ export class NetworkState implements NetworkReader {
     return this.#table.options.clock.now();
   }
 
-  metrics(nodes?: readonly NodeId[]): Record<string, MetricInfo> {
+  metrics(nodes?: readonly NodeId[], idPrefix?: string): Record<string, MetricInfo> {
     if (nodes === undefined) return this.#table.metrics.definitions();
     return this.#table.metrics.definitions(
-      new Set(nodes.flatMap((id) => this.#table.nodes.get(id)?.metrics.metricIds() ?? [])),
+      new Set(nodes.flatMap((id) => this.#table.nodes.get(id)?.metrics.metricIds(idPrefix) ?? [])),
+    );
+  }
+
+  ownKeys(): Record<NodeId, string | null> {
+    return Object.fromEntries(
+      [...this.#table.nodes.values()].flatMap(({ id, facts }) =>
+        facts?.leafKeyId === undefined ? [] : [[id, facts.binding === 'shared' ? null : facts.leafKeyId]],
+      ),
     );
   }
 

@@ -109,9 +109,13 @@ export class NodeMetrics {
     this.#keepDescriptors(0);
   }
 
-  /** Returns the ids of all metrics that this node publishes. */
-  metricIds(): string[] {
-    return this.#descriptors.flatMap(({ lists }) => [...lists.metrics, ...lists.slowMetrics].map(({ id }) => id));
+  /** Returns the ids of the metrics that this node publishes, as far as the ids begin with `prefix`. */
+  metricIds(prefix = ''): string[] {
+    const ids: string[] = [];
+    for (const { lists } of this.#descriptors)
+      for (const list of [lists.metrics, lists.slowMetrics])
+        for (const { id } of list) if (id.startsWith(prefix)) ids.push(id);
+    return ids;
   }
 
   /** Replaces the counters among the node's latest values by the values that Prometheus gets. */

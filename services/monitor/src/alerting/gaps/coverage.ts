@@ -39,6 +39,7 @@ import {
   pageGaps,
   siteGaps,
   unmeasuredGaps,
+  unmeasuredMetric,
   unmonitoredGaps,
   wholeClusterGaps,
 } from './sources.js';
@@ -107,7 +108,7 @@ export class Coverage {
       ...[...this.#sites.gaps, ...pageGaps(this.#view)].map((gap) => this.#siteChecks.applyTo(gap)),
       ...this.#gapsOfSources(only === undefined ? this.#expected : countExpected([only], this.#view.record)),
       ...(only === undefined ? this.#monitored : [only]).flatMap((id) =>
-        unmeasuredGaps(id, Object.values(network.metrics([id]))),
+        unmeasuredGaps(id, Object.values(network.metrics([id], unmeasuredMetric))),
       ),
     ];
     return only === undefined ? all : all.filter(({ node }) => node === null || node === only);

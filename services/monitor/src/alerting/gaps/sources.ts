@@ -151,11 +151,13 @@ export function wholeClusterGaps(
   return [mutes.some(({ rule }) => rule.includes(gap.reason)) ? { ...gap, state: 'accepted' } : gap];
 }
 
+export const unmeasuredMetric = 'starling.source.unmeasured';
+
 /** @param metrics the definitions of the metrics that the node publishes */
 export function unmeasuredGaps(node: NodeId, metrics: readonly MetricInfo[]): Gap[] {
   return metrics.flatMap(({ name, attributes: { kind = '', source = '', reason } }) => {
     const hasSpot = kind === 'collector' && collectorsWithSpots.includes(source);
-    if (name !== 'starling.source.unmeasured' || hasSpot) return [];
+    if (name !== unmeasuredMetric || hasSpot) return [];
     return gapOf(kind === 'collector' ? source : `${kind} ${source}`, node, 'not-measured', { text: reason });
   });
 }
