@@ -1,0 +1,72 @@
+/** Text files with very many series, and very many rules, on a real node under a cap on memory and CPU time. */
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { FindingsResponse } from '@starling/contract';
+import { expect, it } from 'vitest';
+import { openNetwork, run, startCapped, urlOf } from './capped-node.js';
+import type { NodeProcess, ProcessNetwork } from './node-process.js';
+import { get, poll } from './notifying-hosts.js';
+
+const starling = join(import.meta.dirname, '../../../services/cli/bin/starling.mjs');
+
+/** Only the last series has the value 9. */
+function seriesText(metric: string, count: number): string {
+  return Array.from({ length: count }, (_, i) => `${metric}{queue="q${i}"} ${i === count - 1 ? 9 : 0}\n`).join('');
+}
+
+/** Starts a node with these text files and rules, and with a heap of 128 MiB. */
+async function startWith(
+  files: Readonly<Record<string, string>>,
+  rules: object = {},
+): Promise<{ network: ProcessNetwork; node: NodeProcess; textFiles: string }> {
+  const { network, write } = await openNetwork();
+  const textFiles = join(network.folder, 'metrics');
+  mkdirSync(textFiles);
+  for (const [name, text] of Object.entries(files)) write(`metrics/${name}`, text);
+  const node = await startCapped(network, {
+    NODE_OPTIONS: '--max-old-space-size=128',
+    STARLING_SAMPLE_INTERVAL: '1s',
+    STARLING_TEXTFILES: textFiles,
+    STARLING_RULES: write('rules.json', JSON.stringify(rules)),
+  });
+  return { network, node, textFiles };
+}
+
+async function findingsOf(node: NodeProcess): Promise<string> {
+  const { findings = [] } = (await get<FindingsResponse>(node, '/v1/findings')) ?? {};
+  return findings.map(({ cause, text }) => `${cause}: ${text}`).join('\n');
+}
+
+it('a rule sees the last of 15,000 series in one file', async () => {
+  const rules = { deep: { metric: 'depth', above: 1, text: 'Queue {queue} is deep' } };
+  const { node } = await startWith({ 'a.prom': seriesText('depth', 15_000) }, rules);
+  await expect.poll(() => findingsOf(node), poll).toContain('Queue q14999 is deep');
+});
+
+it('a failed job is a finding beside 255 files of 10,000 series, and doctor names the files that are left out', async () => {
+  const names = Array.from({ length: 255 }, (_, i) => `a${String(i).padStart(3, '0')}`);
+  const { node, textFiles } = await startWith(
+    Object.fromEntries(names.map((name) => [`${name}.prom`, seriesText(name, 10_000)])),
+  );
+  const job = ['job', 'backup', '--every', '24h', '--textfiles', textFiles, '--', 'false'];
+  expect(spawnSync(process.execPath, [starling, ...job]).status).toBe(1);
+  await expect.poll(() => findingsOf(node), poll).toContain('job-failed');
+  expect((await run('doctor', '--url', urlOf(node))).output).toMatch(/a002\.prom.*20,000 series/);
+});
+
+it('a node evaluates 500 rules on 10,000 series, and its peer never suspects it', async () => {
+  const ruleOf = (queue: number): object => ({
+    metric: 'depth',
+    where: { queue: `q${queue}` },
+    above: 1,
+    text: 'Queue {queue} is deep',
+  });
+  const rules = Object.fromEntries(Array.from({ length: 500 }, (_, i) => [`deep-${i}`, ruleOf(9_999 - i)]));
+  const { network, node } = await startWith({}, rules);
+  const peer = await network.start('web-2', [node.address], { STARLING_SAMPLE_INTERVAL: '1s' });
+  await expect.poll(() => peer.get('/v1/self'), poll).toMatchObject({ counts: { alive: 2 } });
+  writeFileSync(join(network.folder, 'metrics', 'a.prom'), seriesText('depth', 10_000));
+  await expect.poll(async () => JSON.stringify(await peer.get('/v1/findings')), poll).toContain('Queue q9999 is deep');
+  expect(await peer.metric('starling_member_changes_total', 'state="suspect"')).toBe(0);
+});
