@@ -317,6 +317,13 @@ export const stages = [
     steps: [{ files: ['test/bench/parts.long.test.ts'] }],
   },
   {
+    name: 'limits',
+    isInGate: false,
+    hangMinutes: 20,
+    tools: [...hostTools, 'chromium'],
+    steps: [{ workers: 1, files: [`${integration}/many-series.long.test.ts`, 'test/bench/readers.long.test.ts'] }],
+  },
+  {
     name: 'macos',
     isInGate: false,
     hangMinutes: 30,

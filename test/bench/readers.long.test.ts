@@ -1,6 +1,5 @@
 /** Stalled readers, a large history and silent machines, at a real node and its gateway among 1,000 played machines. */
 import { execFile, execFileSync } from 'node:child_process';
-import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -20,21 +19,21 @@ interface Site {
 const machines = 1_000;
 const memoryCap = `--data=${2 ** 30}`;
 let site: Site;
-const done = new AbortController();
+let closeSite = (): void => undefined;
 let ended: Promise<unknown>;
 
 beforeAll(async () => {
   site = await new Promise<Site>((resolve, reject) => {
     ended = inSite({ machines }, (opened: Site) => {
       resolve(opened);
-      return once(done.signal, 'abort');
+      return new Promise<void>((close) => (closeSite = close));
     }).catch(reject);
   });
   for (const { pid } of [site.node, site.gateway]) execFileSync('prlimit', [`--pid=${pid}`, memoryCap, '--cpu=180']);
 }, 600_000);
 
 afterAll(() => {
-  done.abort();
+  closeSite();
   return ended;
 });
 
@@ -51,7 +50,7 @@ async function stall(url: string, headers = ''): Promise<Socket> {
   const client = connect(Number(port), hostname).on('error', () => undefined);
   onTestFinished(() => void client.destroy());
   client.write(`GET ${pathname} HTTP/1.1\r\nHost: ${host}\r\n${headers}\r\n`);
-  await once(client, 'readable');
+  await new Promise((resolve) => client.once('readable', resolve));
   return client;
 }
 
@@ -67,8 +66,8 @@ it('the list of nodes has the key of every machine', async () => {
 it.skipIf(browserSkipReason !== '')('the page Metrics draws before silent machines have answered', async () => {
   const browser = await launchBrowser();
   onTestFinished(() => closeBrowser(browser));
-  const drawn = new AbortController();
-  const wasDrawn = once(drawn.signal, 'abort');
+  let onDrawn = (): void => undefined;
+  const wasDrawn = new Promise<void>((resolve) => (onDrawn = resolve));
   // A request that waits for all machines gets no answer before the chart is drawn.
   const { page, complaints } = await openPage(browser, `${site.gateway.url}/?page=metrics`, {
     before: (tab) =>
@@ -79,7 +78,7 @@ it.skipIf(browserSkipReason !== '')('the page Metrics draws before silent machin
   });
   await page.locator('[data-line^="machine-"]').first().waitFor();
   await page.getByText('(waiting for an answer)').waitFor();
-  drawn.abort();
+  onDrawn();
   await page.getByText('(no answer in time)').waitFor();
   expect(complaints).toEqual([]);
 });
