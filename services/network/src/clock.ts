@@ -30,7 +30,8 @@ export function createClock({ running, wall, sinceBoot }: SystemTimes): Clock {
   let sleptMs = 0;
   return {
     now: () => {
-      const [runningMs, wallMs] = [running(), wall()];
+      const runningMs = running();
+      const wallMs = wall();
       // The machine slept, or its wall clock was set.
       if (Math.abs(wallMs - runningMs - offsetMs) >= minSleepMs) {
         offsetMs = wallMs - runningMs;
@@ -72,12 +73,14 @@ export const timerDelays = createHistogram({ lowest: 1_000, highest: 3_600e9, fi
 export const startSystemTimer: StartTimer = (delayMs, onExpiry) => {
   const timerMs = Math.min(Math.ceil(delayMs) + (delayMs < minLongTimerMs ? 0 : tickSpreadMs), maxTimerMs);
   const dueAtMs = performance.now() + timerMs;
+  let hasExpired = false;
   const timer = setTimeout(() => {
+    hasExpired = true;
     timerDelays.record(Math.max(1, Math.round(1e6 * (performance.now() - dueAtMs))));
     onExpiry();
   }, timerMs).unref();
   // Node.js keeps the list of a cleared timer, and wakes up for that list, unless the timer is referenced.
-  return { cancel: () => clearTimeout(timer.ref()) };
+  return { cancel: () => (hasExpired ? undefined : clearTimeout(timer.ref())) };
 };
 
 /** The transport, the engine and the features share this scheduler, and therefore their wake-ups. */

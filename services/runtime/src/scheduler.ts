@@ -40,9 +40,12 @@ const maxSliceMs = 50;
 export class TimerScheduler implements Scheduler {
   readonly #clock: { now(): Now };
   readonly #startTimer: StartTimer;
-  readonly #entries = new Set<Entry>();
+  /** Ordered by due time. Entries that are due at the same time keep the order in which they were added. */
+  readonly #entries: Entry[] = [];
   readonly #stallMeter: StallMeter;
-  #timer: (Task & { readonly dueAtMs: number }) | null = null;
+  #timer: Task | null = null;
+  /** Infinite without a timer, and minus infinity while the due work runs, after which the timer is set once. */
+  #timerAtMs = Number.POSITIVE_INFINITY;
 
   constructor(clock: { now(): Now }, startTimer: StartTimer) {
     this.#clock = clock;
@@ -55,15 +58,11 @@ export class TimerScheduler implements Scheduler {
   }
 
   after(delayMs: number, work: () => unknown): Task {
-    const entry = { dueAtMs: this.#clock.now().monotonicMs + delayMs, work };
-    this.#entries.add(entry);
-    if (this.#timer === null || entry.dueAtMs < this.#timer.dueAtMs) this.#setTimer(entry.dueAtMs);
-    return {
-      cancel: () => {
-        // A timer without work would wake the process in vain.
-        if (this.#entries.delete(entry) && entry.dueAtMs === this.#timer?.dueAtMs) this.#resetTimer();
-      },
-    };
+    const nowMs = this.#clock.now().monotonicMs;
+    const entry = { dueAtMs: nowMs + delayMs, work };
+    this.#entries.splice(this.#countDueBy(entry.dueAtMs), 0, entry);
+    if (entry.dueAtMs < this.#timerAtMs) this.#resetTimer(nowMs);
+    return { cancel: () => this.#cancel(entry) };
   }
 
   every(intervalMs: number | (() => number), work: () => unknown): Task {
@@ -93,38 +92,52 @@ export class TimerScheduler implements Scheduler {
     };
   }
 
-  #setTimer(dueAtMs: number): void {
-    this.#timer?.cancel();
-    this.#stallMeter.expectRun(dueAtMs);
-    const delayMs = Math.max(0, dueAtMs - this.#clock.now().monotonicMs);
-    const timer = this.#startTimer(delayMs, () => this.#runDueWork());
-    this.#timer = { dueAtMs, cancel: () => timer.cancel() };
+  #countDueBy(atMs: number): number {
+    const entries = this.#entries;
+    let low = 0;
+    for (let high = entries.length; low < high;) {
+      const middle = (low + high) >> 1;
+      if ((entries[middle] as Entry).dueAtMs <= atMs) low = middle + 1;
+      else high = middle;
+    }
+    return low;
   }
 
-  #runDueWork(): void {
-    const latestMs = this.#clock.now().monotonicMs + timerToleranceMs;
-    const due: Entry[] = [];
-    for (const entry of this.#entries) if (entry.dueAtMs <= latestMs) due.push(entry);
-    due.sort((a, b) => a.dueAtMs - b.dueAtMs);
+  #cancel(entry: Entry): void {
+    const index = this.#entries.indexOf(entry);
+    if (index === -1) return;
+    this.#entries.splice(index, 1);
+    // A timer without work would wake the process in vain.
+    if (entry.dueAtMs === this.#timerAtMs) this.#resetTimer(this.#clock.now().monotonicMs);
+  }
+
+  readonly #runDueWork = (): void => {
+    const entries = this.#entries;
+    let nowMs = this.#clock.now().monotonicMs;
+    const latestMs = nowMs + timerToleranceMs;
+    this.#timerAtMs = Number.NEGATIVE_INFINITY;
     try {
-      // Earlier work may cancel later work, in which case `delete` returns false.
-      for (const entry of due) {
-        this.#stallMeter.onTaskStarted(entry.dueAtMs);
-        if (this.#entries.delete(entry)) entry.work();
-        if (this.#clock.now().monotonicMs > latestMs + maxSliceMs) break;
+      for (const entry of entries.slice(0, this.#countDueBy(latestMs))) {
+        // Earlier work may have cancelled this work.
+        const index = entries.indexOf(entry);
+        if (index === -1) continue;
+        entries.splice(index, 1);
+        this.#stallMeter.onTaskStarted(entry.dueAtMs, nowMs);
+        entry.work();
+        nowMs = this.#clock.now().monotonicMs;
+        if (nowMs > latestMs + maxSliceMs) break;
       }
     } finally {
-      this.#resetTimer();
+      this.#resetTimer(nowMs);
     }
-  }
+  };
 
-  #resetTimer(): void {
+  #resetTimer(nowMs: number): void {
+    const dueAtMs = this.#entries[0]?.dueAtMs;
     this.#timer?.cancel();
-    this.#timer = null;
-    let earliestMs = Number.POSITIVE_INFINITY;
-    for (const { dueAtMs } of this.#entries) earliestMs = Math.min(earliestMs, dueAtMs);
-    if (this.#entries.size > 0) this.#setTimer(earliestMs);
-    else this.#stallMeter.expectRun(Number.POSITIVE_INFINITY);
+    this.#timerAtMs = dueAtMs ?? Number.POSITIVE_INFINITY;
+    this.#stallMeter.expectRun(this.#timerAtMs, nowMs);
+    this.#timer = dueAtMs === undefined ? null : this.#startTimer(Math.max(0, dueAtMs - nowMs), this.#runDueWork);
   }
 }
 

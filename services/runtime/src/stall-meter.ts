@@ -47,15 +47,14 @@ export class StallMeter implements LostTime {
   }
 
   /** Notes when the process must run next. Pass infinity if no work is planned. */
-  expectRun(dueAtMs: number): void {
-    const nowMs = this.#clock.now().monotonicMs;
+  expectRun(dueAtMs: number, nowMs: number = this.#clock.now().monotonicMs): void {
     this.#countStall(nowMs);
     this.#shortDelaysMs += Math.max(0, nowMs - this.#dueAtMs);
     this.#dueAtMs = Math.max(dueAtMs, nowMs);
   }
 
-  onTaskStarted(dueAtMs: number): void {
-    this.#taskLagMs = Math.max(0, this.#clock.now().monotonicMs - dueAtMs);
+  onTaskStarted(dueAtMs: number, nowMs: number): void {
+    this.#taskLagMs = Math.max(0, nowMs - dueAtMs);
   }
 
   taskLagMs(): number {
