@@ -19,7 +19,7 @@ export function formatHostPort({ host, port }: HostPort): string {
  * becomes the IPv4 address.
  */
 export function canonicalIp(host: string): string {
-  if (isIP(host) !== 6 || host.includes('%')) return host;
+  if (!host.includes(':') || isIP(host) !== 6 || host.includes('%')) return host;
   const { address } = new SocketAddress({ address: host, family: 'ipv6' });
   return /^::ffff:([\d.]+)$/.exec(address)?.[1] ?? address;
 }

@@ -21,7 +21,7 @@ import { transportLimits } from './transport-limits.js';
 /** Added to the library's deadlines, so that they have passed when it is called, milliseconds. */
 const nativeDelayMs = 1;
 /** A timer that is due this soon is moved when the deadlines have moved, milliseconds. */
-const postponeWithinMs = 250;
+const postponeWithinMs = 1_000;
 /** Keep-alives and acknowledgements that are due this soon are sent with the present ones, milliseconds. */
 const timerSlackMs = 20;
 
@@ -46,7 +46,7 @@ export interface ConnectionLoopOptions extends Pick<
 export class ConnectionLoop {
   readonly #options: ConnectionLoopOptions;
   /** To be processed in this turn. After `receive`, sending may wait for the acknowledgement delay. */
-  readonly #dirty = new Map<QuicConnection, 'receive' | 'send'>();
+  #dirty = new Map<QuicConnection, 'receive' | 'send'>();
   #turnScheduled = false;
   #failedHandshakes = 0;
   #memoryCheckAtMs = 0;
@@ -76,7 +76,7 @@ export class ConnectionLoop {
     if (after === 'send' || !this.#dirty.has(connection)) this.#dirty.set(connection, after);
     if (this.#turnScheduled) return;
     this.#turnScheduled = true;
-    setImmediate(() => this.#processDirty());
+    setImmediate(this.#processDirty);
   }
 
   /** Tells the peer and the listener. The connection is removed when the peer has acknowledged, or after `lingerMs`. */
@@ -104,7 +104,7 @@ export class ConnectionLoop {
   }
 
   /** Reads everything before it writes, so that answers and relayed records leave in the same turn, in as few packets as possible. */
-  #processDirty(): void {
+  readonly #processDirty = (): void => {
     if (this.#stopped) return;
     this.#detectSuspension();
     this.#limitResidentMemory(performance.now());
@@ -113,17 +113,17 @@ export class ConnectionLoop {
     for (const connection of [...this.#dirty.keys()])
       if (connection.phase !== 'closed' && this.#read(connection) === 'more') unfinished.push(connection);
     this.#turnScheduled = false;
-    const dirty = [...this.#dirty];
-    this.#dirty.clear();
+    const dirty = this.#dirty;
+    this.#dirty = new Map();
     for (const connection of unfinished) this.schedule(connection);
-    for (const [connection, after] of dirty) if (connection.phase !== 'closed') this.#write(connection, after);
+    dirty.forEach(this.#write);
     this.#postponeTimer();
-  }
+  };
 
   #read(connection: QuicConnection): 'done' | 'more' {
     const { listener } = this.#options;
     if (connection.phase === 'handshaking' && connection.native.isEstablished()) this.#authenticate(connection);
-    if (connection.phase !== 'open') return 'done';
+    if (connection.phase !== 'open' || !connection.hasUnread) return 'done';
     const result = connection.read((channel, bytes) => listener.onMessage(connection.id, channel, bytes));
     if (result === 'oversized') this.#closeForViolation(connection, closeReasons.oversized);
     if (connection.hasTooMuchUndelivered) {
@@ -133,7 +133,8 @@ export class ConnectionLoop {
     return result === 'more' ? 'more' : 'done';
   }
 
-  #write(connection: QuicConnection, after: 'receive' | 'send'): void {
+  readonly #write = (after: 'receive' | 'send', connection: QuicConnection): void => {
+    if (connection.phase === 'closed') return;
     if (after === 'receive' && connection.canDelayAcknowledgement && !connection.hasQueued)
       return this.#removeOrReschedule(connection);
     if (connection.phase === 'open') connection.write();
@@ -145,7 +146,7 @@ export class ConnectionLoop {
     }
     if (flushed === 'more' && connection.phase !== 'closing') this.schedule(connection);
     this.#removeOrReschedule(connection);
-  }
+  };
 
   /** Closes the connection so that the engine bans the peer. */
   #closeForViolation(connection: QuicConnection, reason: string): void {
@@ -172,9 +173,11 @@ export class ConnectionLoop {
   #limitResidentMemory(nowMs: number): void {
     if (nowMs < this.#memoryCheckAtMs) return;
     this.#memoryCheckAtMs = nowMs + transportLimits.memoryCheckMs;
-    const [largest] = this.#all().sort((a, b) => b.undeliveredBytes - a.undeliveredBytes);
-    if (largest === undefined || largest.undeliveredBytes <= transportLimits.minFreedBytes) return;
-    if (residentBytes() < this.#residentLimitBytes) return;
+    let largest: QuicConnection | undefined;
+    for (const connection of this.#options.connections.values())
+      if (connection.undeliveredBytes > (largest?.undeliveredBytes ?? transportLimits.minFreedBytes))
+        largest = connection;
+    if (largest === undefined || residentBytes() < this.#residentLimitBytes) return;
     this.close(
       largest,
       transportCloseCodes.limitExceeded,
@@ -284,10 +287,12 @@ export class ConnectionLoop {
   /** `atMs` is on the clock of `performance.now()`. */
   #wakeNoLaterThan(atMs: number): void {
     if (this.#stopped || atMs >= this.#timerAtMs) return;
-    this.#timer?.cancel();
+    const previous = this.#timer;
     this.#timerAtMs = atMs;
     const delayMs = Math.max(0, Math.ceil(atMs - performance.now()));
     this.#timer = systemScheduler.after(delayMs, () => this.#onTimer());
+    // In this order, the scheduler sets its timer once and not twice.
+    previous?.cancel();
   }
 
   /** Most deadlines move before they come: without this, most timers would run in vain. */

@@ -5,14 +5,16 @@ export interface LongHeaderPacket {
   readonly type: 'initial' | 'other-long';
   readonly version: number;
   readonly destination: Buffer;
+  /** `destination` as latin1. */
+  readonly route: string;
   readonly source: Buffer;
   /** Empty unless an Initial packet carries one. */
   readonly token: Buffer;
 }
 
 export type Packet =
-  /** `destination` is a connection id that this end chose. */
-  { readonly type: 'short'; readonly destination: Buffer } | LongHeaderPacket | { readonly type: 'malformed' };
+  /** `route` is a connection id that this end chose, as latin1. */
+  { readonly type: 'short'; readonly route: string } | LongHeaderPacket | { readonly type: 'malformed' };
 
 const malformed: Packet = { type: 'malformed' };
 /** Longest connection id of QUIC version 1. */
@@ -23,7 +25,7 @@ export function readPacket(bytes: Buffer): Packet {
   if (first === undefined) return malformed;
   if ((first & 0x80) === 0) {
     const end = 1 + transportLimits.connectionIdBytes;
-    return bytes.length < end ? malformed : { type: 'short', destination: bytes.subarray(1, end) };
+    return bytes.length < end ? malformed : { type: 'short', route: bytes.toString('latin1', 1, end) };
   }
   if (bytes.length < 7) return malformed;
   const version = bytes.readUInt32BE(1);
@@ -32,10 +34,11 @@ export function readPacket(bytes: Buffer): Packet {
   if (destinationEnd - 6 > maxIdBytes || sourceEnd - destinationEnd - 1 > maxIdBytes || sourceEnd > bytes.length)
     return malformed;
   const destination = bytes.subarray(6, destinationEnd);
+  const route = destination.toString('latin1');
   const source = bytes.subarray(destinationEnd + 1, sourceEnd);
-  if ((first & 0x30) !== 0) return { type: 'other-long', version, destination, source, token: Buffer.alloc(0) };
+  if ((first & 0x30) !== 0) return { type: 'other-long', version, destination, route, source, token: Buffer.alloc(0) };
   const token = readToken(bytes, sourceEnd);
-  return token === null ? malformed : { type: 'initial', version, destination, source, token };
+  return token === null ? malformed : { type: 'initial', version, destination, route, source, token };
 }
 
 /** A length (variable-length integer) and as many bytes. Null when they are incomplete. */

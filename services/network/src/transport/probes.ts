@@ -94,7 +94,7 @@ function probePacket(remote: HostPort, options: ProbeOptions, finish: Finish, by
   socket.on('error', () => finish('unknown'));
   socket.on('message', (message) => {
     const answer = readPacket(message);
-    if (answer.type !== 'malformed' && answer.destination.equals(ownId)) finish('passed');
+    if (answer.type !== 'malformed' && answer.route === ownId.toString('latin1')) finish('passed');
   });
   socket.bind(0, sourceOf(options), () => {
     send();

@@ -42,6 +42,8 @@ export class QuicConnection extends BaseConnection<QuicConnectionOptions> {
   portWatch: PortWatch | null = null;
   /** Set if the peer's machine has answered that the peer's port is closed. */
   isPortClosed = false;
+  /** False while `read` can find nothing, because no packet has arrived since it last read everything. */
+  hasUnread = false;
   handshakeBytes = 0;
   handshakePackets = 0;
   maxDatagramBytes: number = transportLimits.payloadBytes - transportLimits.datagramOverheadBytes;
@@ -112,6 +114,7 @@ export class QuicConnection extends BaseConnection<QuicConnectionOptions> {
 
   /** Returns false when the library refuses the packet. It has then closed the connection, and the peer must still be told. */
   receive(bytes: Buffer, local: HostPort): boolean {
+    this.hasUnread = true;
     try {
       const { length } = bytes;
       this.native.recv(bytes, { from: this.options.remote, to: local });
@@ -179,7 +182,8 @@ export class QuicConnection extends BaseConnection<QuicConnectionOptions> {
       else deliver('datagram', new Uint8Array(bytes));
     }
     if (this.native.isReadable() && !this.#readStreams(deliver)) return 'oversized';
-    return count === transportLimits.datagramsPerTurn ? 'more' : 'done';
+    this.hasUnread = count === transportLimits.datagramsPerTurn;
+    return this.hasUnread ? 'more' : 'done';
   }
 
   #receiveDatagram(): number | null {

@@ -26,7 +26,7 @@ export async function openQuicTransport(options: TransportOptions): Promise<Tran
     type: isIP(options.host) === 6 ? 'udp6' : 'udp4',
     recvBufferSize: transportLimits.receiveBufferBytes,
     // Every address is an IP literal; the default would ask the resolver for each packet.
-    lookup: (host, _options, answer) => answer(null, host, isIP(host)),
+    lookup: (host, _options, answer) => answer(null, host, host.includes(':') ? 6 : 4),
   });
   await new Promise<void>((resolve, reject) => {
     socket.once('error', reject);
@@ -48,6 +48,7 @@ class QuicTransport extends BaseTransport<QuicConnection> {
   readonly #quiche: Quiche;
   readonly #socket: Socket;
   readonly #receiveBufferBytes: number;
+  readonly #isIpv6: boolean;
   readonly #addressValidator: AddressValidator;
   /** By the connection id that this end chose, as latin1. */
   readonly #routes = new Map<string, QuicConnection>();
@@ -59,7 +60,8 @@ class QuicTransport extends BaseTransport<QuicConnection> {
     this.#quiche = quiche;
     this.#socket = socket;
     this.#receiveBufferBytes = socket.getRecvBufferSize();
-    this.#hasSocketDropped = watchSocketDrops(isIP(this.local.host) === 6 ? 'udp6' : 'udp', this.local.port);
+    this.#isIpv6 = isIP(this.local.host) === 6;
+    this.#hasSocketDropped = watchSocketDrops(this.#isIpv6 ? 'udp6' : 'udp', this.local.port);
     this.#addressValidator = new AddressValidator(quiche);
     this.#loop = new ConnectionLoop({
       ...options,
@@ -132,7 +134,7 @@ class QuicTransport extends BaseTransport<QuicConnection> {
     this.count('bytes_received', bytes.length);
     const packet = readPacket(bytes);
     if (packet.type === 'malformed') return this.#drop('malformed');
-    const connection = this.#routes.get(packet.destination.toString('latin1'));
+    const connection = this.#routes.get(packet.route);
     const remote = { host: canonicalIp(from.address), port: from.port };
     if (connection !== undefined) return this.#receive(connection, bytes, remote);
     if (packet.type !== 'initial') return this.#drop(packet.type === 'short' ? 'unknown_connection' : 'unexpected');
@@ -207,13 +209,15 @@ class QuicTransport extends BaseTransport<QuicConnection> {
   }
 
   #transmit(bytes: Buffer, { host, port }: HostPort): void {
-    const target = isIP(host) === 4 && isIP(this.local.host) === 6 ? `::ffff:${host}` : host;
+    const target = this.#isIpv6 && !host.includes(':') ? `::ffff:${host}` : host;
     this.count('packets_sent');
     this.count('bytes_sent', bytes.length);
-    this.#socket.send(bytes, port, target, (error) => {
-      if (error !== null) this.count(`socket_send_failed_${(error as NodeJS.ErrnoException).code ?? 'unknown'}`);
-    });
+    this.#socket.send(bytes, port, target, this.#onTransmitted);
   }
+
+  readonly #onTransmitted = (error: NodeJS.ErrnoException | null): void => {
+    if (error !== null) this.count(`socket_send_failed_${error.code ?? 'unknown'}`);
+  };
 
   #drop(reason: string): void {
     this.count(`packets_dropped_${reason}`);
