@@ -1,4 +1,5 @@
 export * from './address-memory.js';
+export { stampOfFiles } from './file-stamp.js';
 export { canonicalIp, formatHostPort, type HostPort, isLoopbackName } from './host-port.js';
 export type * from './link-readings.js';
 export { createLog, type Level, type Log, type LogOptions } from './log.js';

@@ -16,7 +16,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'vite';
-import { afterAll, afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { lockDirectory } from './data-directory.js';
 import { type Identity, openIdentity } from './identity.js';
 import type { IdentityErrorCode } from './identity-error.js';
@@ -323,6 +323,9 @@ describe('the test of the next start', () => {
     ['a missing data directory', () => rmSync(dataDir, { recursive: true }), 'identity.key is missing'],
   ])('finds %s, and changes no file', async (_, spoil, words) => {
     const { testStart } = await start();
+    // Files of this age are read again only after a change.
+    vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 60_000 });
+    onTestFinished(() => void vi.useRealTimers());
     await testStart?.();
     expect(readFileSync(join(dataDir, 'incarnation'), 'utf8')).toBe('1\n');
     spoil();

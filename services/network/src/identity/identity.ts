@@ -3,6 +3,7 @@ import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject,
 import { access, constants } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type NodeId, toHex } from '@starling/gossip';
+import { stampOfFiles } from '@starling/runtime';
 import { lockDirectory, makeDirectory } from './data-directory.js';
 import { type FileContent, readWhole, writeDurably } from './durable-file.js';
 import { fileError, IdentityError } from './identity-error.js';
@@ -19,7 +20,7 @@ export interface Identity {
   readonly sign: (message: Uint8Array) => Uint8Array;
   /** Resolves when no later start can use this incarnation. @throws IdentityError */
   readonly persistIncarnation: (incarnation: number) => Promise<void>;
-  /** Reads the files again as a start does. @throws IdentityError if the next start would fail, or would be another node */
+  /** Tests the files again as a start does. @throws IdentityError if the next start would fail, or would be another node */
   readonly testStart?: () => Promise<void>;
   /** Unlocks the directory for another process. */
   readonly release: () => Promise<void>;
@@ -50,7 +51,7 @@ export async function openIdentity(
       nodeId: nodeIdOf(key),
       incarnation,
       keyCreatedAtMs,
-      testStart: () => testStart(dataDir, key),
+      testStart: createStartTest(dataDir, key),
       sign: (message) => sign(null, message, key),
       persistIncarnation: (next) => file.persist(next),
       release: async () => {
@@ -78,17 +79,28 @@ async function readIdentityFiles(dataDir: string): Promise<IdentityFiles> {
   return { storedKey: content && readKey(keyPath, content), keyCreatedAtMs: content?.modifiedAtMs ?? null, stored };
 }
 
-async function testStart(dataDir: string, key: KeyObject): Promise<void> {
+/** The test reads the files only if they have changed since they last passed. */
+function createStartTest(dataDir: string, key: KeyObject): () => Promise<void> {
+  const paths = [join(dataDir, keyFile), join(dataDir, incarnationFile)];
+  let passedStamp: string | null = null;
+  return async () => {
+    const stamp = await stampOfFiles(paths);
+    if (stamp === null || stamp !== passedStamp) await requireStoredKey(dataDir, key);
+    passedStamp = stamp;
+    await access(dataDir, constants.W_OK).catch((cause: unknown) => {
+      const error = fileError('unwritable', 'write to', dataDir, cause);
+      if (error.code !== 'disk-error') throw error;
+    });
+  };
+}
+
+async function requireStoredKey(dataDir: string, key: KeyObject): Promise<void> {
   const { storedKey } = await readIdentityFiles(dataDir);
   if (storedKey?.equals(key) !== true)
     throw new IdentityError(
       'not-a-key',
       `${join(dataDir, keyFile)} ${storedKey === null ? 'is missing' : 'holds another key'}, so the next start would be another node. Restore the file from a backup, or restart the node to give it a new identity.`,
     );
-  await access(dataDir, constants.W_OK).catch((cause: unknown) => {
-    const error = fileError('unwritable', 'write to', dataDir, cause);
-    if (error.code !== 'disk-error') throw error;
-  });
 }
 
 async function createKey(path: string): Promise<KeyObject> {

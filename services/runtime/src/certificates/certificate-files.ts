@@ -6,6 +6,7 @@ import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { limits, toHex } from '@starling/gossip/format';
+import { stampOfFiles } from '../file-stamp.js';
 import { decodeForeignText } from '../text-file.js';
 import { describeUnusablePem, parseCertificates, sha256 } from './certificate.js';
 import { CertificateError } from './certificate-error.js';
@@ -23,7 +24,6 @@ const maxFileBytes = 262_144;
 const maxTrustFiles = 64;
 /** A program that replaces files between two of our reads has finished by the next. */
 const maxReads = 5;
-const timestampResolutionMs = 3_000;
 
 /** @throws CertificateError */
 export async function readCertificateFiles({
@@ -39,25 +39,12 @@ export async function readCertificateFiles({
   return { leaf: { ...leaf, leafName, keyName }, roots: parseRoots(rootPems, trustDir) };
 }
 
-/**
- * Returns a text that changes whenever a certificate file changes, which is cheaper than reading the files. Returns null
- * if a file is unreadable, or is so new that a further change could get the same timestamp.
- */
+/** Returns the stamp of all certificate files (`stampOfFiles`), or null if they cannot be listed. */
 export async function stampOfCertificateFiles({ certificateDir, trustDir }: CertificatePaths): Promise<string | null> {
-  try {
-    const roots = (await readdir(trustDir)).filter(isRootName).map((name) => join(trustDir, name));
-    const paths = [join(certificateDir, 'tls.crt'), join(certificateDir, 'tls.key'), ...roots];
-    const stamps: unknown[] = [];
-    // The requests run one after the other, so that a file system that hangs holds only one thread.
-    for (const path of paths) {
-      const { ino, size, ctimeMs } = await stat(path);
-      if (Date.now() - ctimeMs < timestampResolutionMs) return null;
-      stamps.push(path, ino, size, ctimeMs);
-    }
-    return stamps.join();
-  } catch {
-    return null;
-  }
+  const names = await readdir(trustDir).catch(() => null);
+  if (names === null) return null;
+  const roots = names.filter(isRootName).map((name) => join(trustDir, name));
+  return stampOfFiles([join(certificateDir, 'tls.crt'), join(certificateDir, 'tls.key'), ...roots]);
 }
 
 function isRootName(name: string): boolean {
