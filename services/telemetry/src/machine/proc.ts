@@ -62,14 +62,22 @@ export interface Memory {
   readonly swapUsed: number | undefined;
 }
 
+const memoryLine = /^(?:Mem(?:Total|Free|Available)|Swap(?:Total|Free)|Buffers|Cached): +\d+(?= kB$)/gm;
+
 /** Parses /proc/meminfo, and returns bytes. */
 export function parseMemory(text: string): Memory {
-  const bytes = (name: string) => scale(parseNumber(new RegExp(`^${name}: +(\\d+) kB$`, 'm').exec(text)?.[1]), 1_024);
-  const [swapTotal, swapFree] = [bytes('SwapTotal'), bytes('SwapFree')];
+  const bytes = new Map<string, number | undefined>();
+  for (const line of text.match(memoryLine) ?? []) {
+    const colon = line.indexOf(':');
+    bytes.set(line.slice(0, colon), scale(parseNumber(line.slice(colon + 1)), 1_024));
+  }
+  const free = bytes.get('MemFree');
+  const swapTotal = bytes.get('SwapTotal');
+  const swapFree = bytes.get('SwapFree');
   return {
-    total: bytes('MemTotal'),
-    available: bytes('MemAvailable') ?? add(bytes('MemFree'), bytes('Buffers'), bytes('Cached')),
-    free: bytes('MemFree'),
+    total: bytes.get('MemTotal'),
+    available: bytes.get('MemAvailable') ?? add(free, bytes.get('Buffers'), bytes.get('Cached')),
+    free,
     swapTotal,
     swapUsed: swapTotal === undefined || swapFree === undefined ? undefined : swapTotal - swapFree,
   };
@@ -85,17 +93,17 @@ export function parseField(text: string, name: string): number | undefined {
  * that exceeds the `used` bytes by far is not part of them: it belongs to the host of a container.
  */
 export function parseZfsReclaimable(text: string, used: number): number {
-  const [size, minimum] = ['size', 'c_min'].map((name) =>
-    parseNumber(new RegExp(`^${name}\\s+\\d+\\s+(\\d+)$`, 'm').exec(text)?.[1]),
-  );
+  const size = parseNumber(/^size\s+\d+\s+(\d+)$/m.exec(text)?.[1]);
+  const minimum = parseNumber(/^c_min\s+\d+\s+(\d+)$/m.exec(text)?.[1]);
   return size === undefined || minimum === undefined || size > 1.5 * used ? 0 : Math.max(0, size - minimum);
 }
 
 /** Parses a file in /proc/pressure, which has the seconds since boot in which some, or all, tasks waited. */
 export function parsePressure(text: string): { readonly some: number | undefined; readonly full: number | undefined } {
-  const seconds = (kind: string) =>
-    scale(parseNumber(new RegExp(`^${kind} .*\\btotal=(\\d+)`, 'm').exec(text)?.[1]), 1e-6);
-  return { some: seconds('some'), full: seconds('full') };
+  return {
+    some: scale(parseNumber(/^some .*\btotal=(\d+)/m.exec(text)?.[1]), 1e-6),
+    full: scale(parseNumber(/^full .*\btotal=(\d+)/m.exec(text)?.[1]), 1e-6),
+  };
 }
 
 /** Parses the TCP counters of /proc/net/snmp and /proc/net/netstat, which have a line of names before each line of values. */
@@ -127,20 +135,24 @@ const sectorBytes = 512;
 export function parseDisks(text: string): ReadonlyMap<string, DiskCounts> {
   const disks = new Map<string, DiskCounts>();
   for (const line of text.split('\n')) {
-    const [major, minor, name, ...fields] = words(line);
+    const fields = words(line);
+    const name = fields[2];
     if (name === undefined) continue;
-    const counts = fields.map(parseCount);
-    const [reads, , sectorsRead, , writes, , sectorsWritten, , inFlight = 0, busyMs] = counts;
-    const [, discards = 0, , , , flushes = 0] = counts.slice(10);
+    // The kernel's documentation numbers the fields from 1, after the name.
+    const count = (field: number): number | undefined => parseCount(fields[2 + field]);
+    const reads = count(1);
+    const writes = count(5);
+    const discards = count(12) ?? 0;
+    const flushes = count(16) ?? 0;
     disks.set(name, {
-      number: `${major}:${minor}`,
+      number: `${fields[0]}:${fields[1]}`,
       reads,
-      readBytes: scale(sectorsRead, sectorBytes),
+      readBytes: scale(count(3), sectorBytes),
       writes,
-      writtenBytes: scale(sectorsWritten, sectorBytes),
-      busySeconds: scale(busyMs, 1 / 1_000),
+      writtenBytes: scale(count(7), sectorBytes),
+      busySeconds: scale(count(10), 1 / 1_000),
       completed: (reads ?? 0) + (writes ?? 0) + discards + flushes,
-      inFlight,
+      inFlight: count(9) ?? 0,
     });
   }
   return disks;

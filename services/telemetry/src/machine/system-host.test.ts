@@ -27,6 +27,21 @@ it.runIf(isLinux)(`a file below a trusted folder is opened only without a link${
   ]);
 });
 
+it('a missing file or folder is found as soon as it appears', () => {
+  const root = mkdtempSync(join(tmpdir(), 'starling-missing-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const host = openSystemHost();
+  const folder = join(root, 'zfs');
+  const file = join(folder, 'state');
+  for (let attempt = 0; attempt < 2; attempt++) {
+    expect(() => host.list(folder)).toThrow(expect.objectContaining({ code: 'ENOENT', path: folder }));
+    expect(() => host.read(file)).toThrow(expect.objectContaining({ code: 'ENOENT', path: file }));
+  }
+  mkdirSync(folder);
+  writeFileSync(file, 'ONLINE');
+  expect([host.list(folder), host.read(file)]).toEqual([['state'], 'ONLINE']);
+});
+
 it('a program that writes too much keeps the start of its output, if the caller asks for that', async () => {
   expect(await openSystemHost().run('seq', ['100000'], 8)).toBe('1\n2\n3\n4');
 });

@@ -7,6 +7,7 @@ import type { Socket } from 'node:net';
 import * as os from 'node:os';
 import { join, relative } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
+import { BoundedMap } from '@starling/gossip';
 import { loadTextFile } from '@starling/runtime';
 import { NoAnswerError } from './errors.js';
 import type { Host, PathStatus, ReadOptions } from './host.js';
@@ -17,6 +18,7 @@ const withoutWaiting = fs.constants.O_RDONLY | fs.constants.O_NONBLOCK;
 const buffer = Buffer.allocUnsafe(65_536);
 const maxBytes = 4 * 1_024 * 1_024;
 const maxEngineBytes = 16 * 1_024 * 1_024;
+const maxMissingPaths = 64;
 const programTimeoutMs = 8_000;
 /** A process in uninterruptible sleep does not exit even when it is killed, so the wait has its own deadline. */
 const programDeadlineMs = 10_000;
@@ -33,7 +35,7 @@ export function openSystemHost(): Host {
     read,
     readAsync: (path) => fs.promises.readFile(path, 'utf8'),
     loadText: loadTextFile,
-    list: (path) => fs.readdirSync(path),
+    list: (path) => unlessStillMissing(path, listNames),
     listAsync: (path) => fs.promises.readdir(path),
     openFile,
     listDirectories: (path) =>
@@ -54,17 +56,47 @@ export function openSystemHost(): Host {
   };
 }
 
+/** The errors of the paths that were missing at their last use. */
+const missingPaths = new BoundedMap<string, Error>(maxMissingPaths);
+
+/**
+ * Each measurement looks for drivers that the machine lacks. A new error costs several times as much as the system call,
+ * so a path that is still missing throws its previous error.
+ */
+function unlessStillMissing<Value>(path: string, use: (path: string) => Value): Value {
+  const previous = missingPaths.get(path);
+  if (previous !== undefined) {
+    if (fs.statSync(path, { throwIfNoEntry: false }) === undefined) throw previous;
+    missingPaths.delete(path);
+  }
+  try {
+    return use(path);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') missingPaths.set(path, error as Error);
+    throw error;
+  }
+}
+
+function listNames(path: string): string[] {
+  return fs.readdirSync(path);
+}
+
+function openWithoutWaiting(path: string): number {
+  return fs.openSync(path, withoutWaiting);
+}
+
 function read(path: string, { encoding, start, isEnough }: ReadOptions = {}): string {
-  const file = fs.openSync(path, withoutWaiting);
+  const file = unlessStillMissing(path, openWithoutWaiting);
   try {
     const decoder = new StringDecoder(encoding ?? 'utf8');
     let text = '';
     for (let total = 0; total <= maxBytes;) {
       const count = fs.readSync(file, buffer, 0, buffer.length, start === undefined ? null : start + total);
+      if (count === 0) return text;
       const chunk = decoder.write(buffer.subarray(0, count));
       text += chunk;
       total += count;
-      if (count === 0 || isEnough?.(chunk) === true) return text;
+      if (isEnough?.(chunk) === true) return text;
     }
     throw new Error('it is larger than 4 MiB');
   } finally {

@@ -1,16 +1,17 @@
 /** Usage and limits of the control group of this process: version 2, version 1, or both mounted together. */
 import { parseField, parseNumber, type ReadText, scale, words } from '../machine/proc.js';
 
+/** The limits of the group, and functions that read its usage. Most groups have no limit, and their usage is not needed. */
 export interface CgroupUsage {
-  /** Memory without the page cache that the kernel frees first. */
-  readonly workingSetBytes: number | undefined;
   /** Undefined without a limit. */
   readonly memoryLimitBytes: number | undefined;
-  readonly cpuSeconds: number | undefined;
-  /** Time in which the CPU limit stopped the group. */
-  readonly throttledSeconds: number | undefined;
   /** In CPUs; undefined without a limit. */
   readonly cpuLimit: number | undefined;
+  /** Memory without the page cache that the kernel frees first. */
+  readonly readWorkingSetBytes: () => number | undefined;
+  readonly readCpuSeconds: () => number | undefined;
+  /** Time in which the CPU limit stopped the group. */
+  readonly readThrottledSeconds: () => number | undefined;
 }
 
 /** Controller and file, in version 2 (where all controllers share a folder) and in version 1. */
@@ -33,20 +34,23 @@ const lookupInterval = 10;
 export function openCgroup(read: ReadText): () => CgroupUsage {
   let paths = new Map<FileName, string | undefined>();
   let count = 0;
-  return () => {
-    if (count++ % lookupInterval === 0) paths = findFiles(read);
-    const textOf = (name: FileName) => {
-      const path = paths.get(name);
-      return path === undefined ? '' : read(path);
-    };
+  const textOf = (name: FileName): string => {
+    const path = paths.get(name);
+    return path === undefined ? '' : read(path);
+  };
+  const readWorkingSetBytes = (): number | undefined => {
     const memory = parseCgroupBytes(textOf('memory'));
     const cache = parseInactiveFile(textOf('memoryStatistics'));
+    return memory === undefined || cache === undefined ? undefined : Math.max(0, memory - cache);
+  };
+  return () => {
+    if (count++ % lookupInterval === 0) paths = findFiles(read);
     return {
-      workingSetBytes: memory === undefined || cache === undefined ? undefined : Math.max(0, memory - cache),
       memoryLimitBytes: parseCgroupBytes(textOf('memoryLimit')),
-      cpuSeconds: parseCpuUsage(textOf('cpuUsage')),
-      throttledSeconds: parseThrottled(textOf('cpuStatistics')),
       cpuLimit: parseCpuLimit(`${textOf('cpuQuota')} ${textOf('cpuPeriod')}`),
+      readWorkingSetBytes,
+      readCpuSeconds: () => parseCpuUsage(textOf('cpuUsage')),
+      readThrottledSeconds: () => parseThrottled(textOf('cpuStatistics')),
     };
   };
 }

@@ -1,7 +1,7 @@
 import { Unmeasurable } from '../../machine/errors.js';
 import type { Collector } from '../collector.js';
 import { Total } from '../counters.js';
-import { counter, gauge, rounding } from '../reading.js';
+import { counter, gauge, type Measurement, rounding } from '../reading.js';
 
 const workingSet = gauge('container.memory.working_set', 'By', rounding.tenthOfMegabyte);
 const utilization = gauge('container.memory.utilization', '1', rounding.thousandth);
@@ -15,16 +15,20 @@ export const container: Collector = {
   open: ({ readCgroup }) => {
     const [cpuTotal, throttledTotal] = [new Total(), new Total()];
     return () => {
-      const { workingSetBytes, memoryLimitBytes, cpuSeconds, throttledSeconds, cpuLimit } = readCgroup();
-      const memory = [
-        { metric: workingSet, value: workingSetBytes },
-        { metric: utilization, value: workingSetBytes && memoryLimitBytes && workingSetBytes / memoryLimitBytes },
-      ];
-      const cpu = [
-        { metric: cpuTime, value: cpuTotal.next(cpuSeconds) },
-        { metric: throttledTime, value: throttledTotal.next(throttledSeconds) },
-      ];
-      const limited = [...(memoryLimitBytes === undefined ? [] : memory), ...(cpuLimit === undefined ? [] : cpu)];
+      const { memoryLimitBytes, cpuLimit, readWorkingSetBytes, readCpuSeconds, readThrottledSeconds } = readCgroup();
+      const limited: Measurement[] = [];
+      if (memoryLimitBytes !== undefined) {
+        const bytes = readWorkingSetBytes();
+        limited.push(
+          { metric: workingSet, value: bytes },
+          { metric: utilization, value: bytes && memoryLimitBytes && bytes / memoryLimitBytes },
+        );
+      }
+      if (cpuLimit !== undefined)
+        limited.push(
+          { metric: cpuTime, value: cpuTotal.next(readCpuSeconds()) },
+          { metric: throttledTime, value: throttledTotal.next(readThrottledSeconds()) },
+        );
       if (limited.length > 0 && limited.every(({ value }) => value === undefined))
         throw new Unmeasurable('the control group shows its limits, but not its usage');
       return limited;
