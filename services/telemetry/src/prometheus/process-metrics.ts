@@ -4,6 +4,7 @@ import { type EngineEvent, rejectionReasons, reportedLimits } from '@starling/go
 import { type ProcessMetricsSources, type Registry, addScrapedMetric, createRegistry } from '@starling/http';
 import { timerDelays, type TransportGauges } from '@starling/network';
 import { Counter, Gauge, Histogram } from 'prom-client';
+import { addMessageMetrics } from './message-metrics.js';
 import { addSourceMetrics, type MeasuredSource } from './source-metrics.js';
 import { addTransportMetrics } from './transport-metrics.js';
 
@@ -128,19 +129,7 @@ function createCounters(registry: Registry) {
     duplicates: counter('starling_records_repeated_total', 'Duplicate bundles received'),
     age: histogram('starling_record_age_seconds', 'Age of bundles of other nodes on arrival', ageBucketsS),
     hops: histogram('starling_record_hops', 'Connections that bundles of other nodes crossed', hopBuckets),
-    messages: counter('starling_messages_total', 'Messages between peers, by direction and kind', 'direction', 'kind'),
-    messageBytes: counter(
-      'starling_message_bytes_total',
-      'Size of messages between peers, by direction and kind',
-      'direction',
-      'kind',
-    ),
-    messageRecords: counter(
-      'starling_message_records_total',
-      'Bundles in messages between peers, by direction and kind',
-      'direction',
-      'kind',
-    ),
+    countMessage: addMessageMetrics(registry),
     memberChanges: counter('starling_member_changes_total', 'State changes of nodes, by new state', 'state'),
     forgotten: counter('starling_members_forgotten_total', 'Nodes forgotten after they left or failed'),
     peerChanges: counter(
@@ -199,12 +188,8 @@ function count(counters: Counters, event: EngineEvent): void {
       return counters.rejected.inc({ reason: event.reason });
     case 'duplicate-received':
       return counters.duplicates.inc();
-    case 'message-counted': {
-      const labels = { direction: event.direction, kind: event.kind };
-      counters.messages.inc(labels);
-      counters.messageBytes.inc(labels, event.bytes);
-      return counters.messageRecords.inc(labels, event.bundles);
-    }
+    case 'message-counted':
+      return counters.countMessage(event);
     case 'member-changed':
       return counters.memberChanges.inc({ state: event.state });
     case 'member-forgotten':
