@@ -30,22 +30,35 @@ const periodicTimers: ReadonlySet<EngineTimer> = new Set<EngineTimer>([
 ]);
 const isPeriodic = timerNames.map((name) => periodicTimers.has(name));
 
+interface NextTimer {
+  readonly atMs: number;
+  readonly timer: EngineTimer;
+}
+
 export class Timers {
   readonly #dueMs = new Float64Array(timerNames.length).fill(Number.POSITIVE_INFINITY);
+  /** The earliest timer, for which the driver asks after every input. Undefined after a change of a timer. */
+  #earliest: NextTimer | null | undefined = null;
 
   /** Starts the timer, or moves it. */
   set(name: EngineTimer, atMs: number): void {
     this.#dueMs[timerNames.indexOf(name)] = atMs;
+    this.#earliest = undefined;
   }
 
   /** Starts the timer, or moves it to an earlier time. */
   setNoLaterThan(name: EngineTimer, atMs: number): void {
-    const index = timerNames.indexOf(name);
-    if (atMs < (this.#dueMs[index] as number)) this.#dueMs[index] = atMs;
+    if (atMs < (this.#dueMs[timerNames.indexOf(name)] as number)) this.set(name, atMs);
   }
 
   /** The earliest timer; null when none is started. Timers of periodic work count as due `toleranceMs` later. */
-  next(toleranceMs = 0): { readonly atMs: number; readonly timer: EngineTimer } | null {
+  next(toleranceMs = 0): NextTimer | null {
+    if (toleranceMs > 0) return this.#findEarliest(toleranceMs);
+    if (this.#earliest === undefined) this.#earliest = this.#findEarliest(0);
+    return this.#earliest;
+  }
+
+  #findEarliest(toleranceMs: number): NextTimer | null {
     let earliest = 0;
     let atMs = Number.POSITIVE_INFINITY;
     for (let i = 0; i < timerNames.length; i++) {
