@@ -452,12 +452,14 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
       await press('2 versions');
       await expect.poll(() => page.locator('input[type=search]').inputValue()).toBe('-0.2.0');
 
-      // Escape closes a menu, and does not also return to the present.
+      // Escape clears the search of a menu and then closes the menu, and does not also return to the present.
       await page.locator('[role=slider]').press('ArrowLeft');
       await press('Map');
       await page.locator('[aria-label="Choose a metric"]').press('Enter');
-      await page.locator('[role=menu]').waitFor();
+      await page.locator('[role=menu] input:focus').waitFor();
       await page.keyboard.press('v');
+      await page.keyboard.press('Escape');
+      await expect.poll(() => page.locator('[role=menu] input').inputValue()).toBe('');
       await page.keyboard.press('Escape');
       await page.locator('[role=menu]').waitFor({ state: 'detached' });
       expect([await page.locator('button.live').count(), await page.getByTestId('map').count()]).toEqual([1, 1]);

@@ -3,7 +3,7 @@
 import { computed, ref } from 'vue';
 import { DropdownMenuFilter } from 'reka-ui';
 import { printedUnit } from '../domain/format.js';
-import { offeredMetrics } from '../domain/metric-choice.js';
+import { offeredMetrics } from '../domain/metric-menu.js';
 import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
 import ChoiceMenu from './ChoiceMenu.vue';

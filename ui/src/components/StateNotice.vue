@@ -39,10 +39,10 @@ const disagreement = computed(() => {
   return { text, differences: differenceTexts(value), other };
 });
 const others = computed(() => {
-  const { state } = status.value;
+  const { state, isGatewaySilent = false } = status.value;
   const isUseful =
     ['unreachable', 'stale', 'cut-off'].includes(state) || (state === 'reconnecting' && !network.view.value);
-  return isUseful ? alternatives(network.targets.value, network.target.value) : [];
+  return isUseful && !isGatewaySilent ? alternatives(network.targets.value, network.target.value) : [];
 });
 /** With a single target, the page has no other view to offer. */
 const detail = computed(() => {

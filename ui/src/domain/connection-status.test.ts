@@ -21,6 +21,7 @@ describe('connectionStatus', () => {
     expect(connectionStatus({ ...facts, nowMs: 14_000 })).toEqual({
       state: 'stale',
       detail: 'No updates arrive from the gateway. The data shown is 4.0 s old.',
+      isGatewaySilent: true,
     });
   });
 

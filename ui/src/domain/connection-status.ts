@@ -33,6 +33,8 @@ export interface ConnectionStatus {
   readonly state: 'connecting' | 'live' | 'stale' | 'cut-off' | 'reconnecting' | 'unreachable';
   /** The problem and the next step; null while there is no problem. */
   readonly detail: string | null;
+  /** True if the view of another node would not help. */
+  readonly isGatewaySilent?: boolean;
 }
 
 /** Every node publishes once per sample interval, so two updates may be missing before the data counts as stale. */
@@ -78,7 +80,7 @@ export function connectionStatus(facts: ConnectionFacts): ConnectionStatus {
   if (upstream?.state === 'unreachable')
     return problem('unreachable', `${from} has not answered since ${formatSince(Date.parse(upstream.since), nowMs)}.`);
   if (ageSeconds === null) return { state: 'connecting', detail: `Waiting for the first update from ${from}.` };
-  if (isStale) return problem('stale', describeSilence(facts));
+  if (isStale) return { ...problem('stale', describeSilence(facts)), isGatewaySilent: !facts.hasGatewayAnswered };
   if (facts.cutOffSinceMs === null) return { state: 'live', detail: null };
   const since = formatSince(facts.cutOffSinceMs, nowMs);
   const has = (end: string): boolean | undefined => facts.findings?.some(({ cause }) => cause.endsWith(end));

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { chooseMetric, metricsOf, offeredMetrics, shownMetric } from './metric-choice.js';
+import { chooseMetric, metricsOf, shownMetric } from './metric-choice.js';
+import { offeredMetrics } from './metric-menu.js';
 import { viewOfSnapshot } from './network-view.js';
 import { metricOf, nodeOf, snapshotOf } from './sample-network.fixture.js';
 

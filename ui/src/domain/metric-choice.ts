@@ -1,7 +1,6 @@
 /** The metrics that nodes report, and the metric that colours the nodes. */
 import type { MetricInfo } from '@starling/contract';
 import { metricTitle } from './format.js';
-import { hasWords } from './incident-text.js';
 import type { NetworkView } from './network-view.js';
 
 /** A metric as the page shows it. */
@@ -15,7 +14,7 @@ export interface ShownMetric {
 }
 
 /** The menu offers these metrics before any search. The default is the first of them in the network. */
-const useful = [
+export const usefulMetrics = [
   'system.cpu.utilization',
   'system.memory.utilization',
   'system.filesystem.utilization{system.filesystem.mountpoint="/"}',
@@ -24,10 +23,6 @@ const useful = [
   'starling.network.round_trip',
   'starling.network.loss_ratio',
 ];
-/** The members describe themselves with these metrics, whose values say nothing. */
-const descriptive = ['starling.source.unmeasured', 'starling.system.info'];
-const maxOffered = 6;
-const maxFound = 30;
 /** Metrics to choose from. */
 const maxChoices = 500;
 
@@ -44,24 +39,12 @@ export function metricsOf(definitions: NetworkView['metrics']): ShownMetric[] {
 
 /** The wanted metric or the default; null when no node reports any. */
 export function chooseMetric(metrics: readonly ShownMetric[], wanted: string | null): ShownMetric | null {
-  for (const id of [wanted, ...useful]) {
+  for (const id of [wanted, ...usefulMetrics]) {
     const found = metrics.find((metric) => metric.id === id);
     if (found !== undefined) return found;
   }
   const sorted = metrics.toSorted((a, b) => (a.id < b.id ? -1 : 1));
   return sorted.find((metric) => metric.type === 'gauge') ?? sorted[0] ?? null;
-}
-
-/** Returns a few useful metrics with the chosen one, or the metrics that have all words of a search. */
-export function offeredMetrics(metrics: readonly ShownMetric[], chosen: string, search: string): ShownMetric[] {
-  if (search.trim() !== '')
-    return metrics
-      .filter(({ id, name, title }) => !descriptive.includes(name) && hasWords(`${title} ${id}`, search))
-      .sort((a, b) => Number(useful.includes(b.id)) - Number(useful.includes(a.id)) || a.title.localeCompare(b.title))
-      .slice(0, maxFound);
-  const few = useful.flatMap((id) => metrics.filter((metric) => metric.id === id));
-  const first = (few.length > 0 ? few : metrics).slice(0, maxOffered);
-  return [...new Set([...first, ...metrics.filter(({ id }) => id === chosen)])];
 }
 
 /** Returns the metric that stands for a rule's metric. Nodes publish the pressure on busy disks only during a condition. */

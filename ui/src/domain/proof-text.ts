@@ -15,6 +15,13 @@ export function markOfText({ signed }: AlteredText): string {
   return signed === null ? 'not signed' : `signed as ${printable(signed)}`;
 }
 
+const maxMarks = 3;
+
+export function marksOfLabel(value: AlteredValue | undefined, texts: readonly AlteredText[]): string[] {
+  const ofTexts = texts.map((text) => `${text.field === 'name' ? '' : `${printable(text.field)} `}${markOfText(text)}`);
+  return [...(value === undefined ? [] : [markOfValue(value)]), ...ofTexts].slice(0, maxMarks);
+}
+
 export function describeValue(altered: AlteredValue): string {
   const { metric, sent, signed } = altered;
   const truth = signed === null ? 'no such value is signed' : `signed as ${quantityOf(signed, altered)}`;

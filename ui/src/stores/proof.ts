@@ -10,6 +10,7 @@ import type { MetricInfo, TrustResponse } from '@starling/contract';
 import type { AlteredValue, Curve, CurveVerdict, Verification } from '@starling/verification';
 import { fetchRecord, fetchTrust, GatewayApiError } from '../api/rest.js';
 import type { Evidence, MemberProof, SentDescription, SentValues, SignedValues } from '../domain/member-proof.js';
+import { marksOfLabel } from '../domain/proof-text.js';
 import { useChosenProof } from './chosen-proof.js';
 import { pageTimeMs } from './clock.js';
 import { useNetwork } from './network.js';
@@ -36,6 +37,8 @@ export interface Proof {
   /** Returns the signed value of a gauge, or the rate between the signed values of a counter. */
   readonly readingOf: (metric: MetricInfo | undefined) => number | null;
   readonly alterationOf: (metric: MetricInfo | undefined) => AlteredValue | undefined;
+  /** Returns the marks for a label in the graph, which shows the name and the value of this metric. */
+  readonly marksOf: (metric: MetricInfo | undefined) => string[];
   readonly compareCurve: (id: string, curve: Curve) => CurveVerdict | null;
   /** Forgets all differences, and begins anew. */
   readonly checkAgain: () => void;
@@ -191,6 +194,7 @@ export function useProof(nodeId: string, mayStart: () => boolean = () => true): 
     alteredCharts,
     readingOf: (metric) => signed.value?.readings.get(keyOf(metric)) ?? null,
     alterationOf: (metric) => evidence.value?.alteredValues.get(keyOf(metric)),
+    marksOf: (metric) => marksOfLabel(proof.alterationOf(metric), [...(evidence.value?.alteredTexts.values() ?? [])]),
     compareCurve: (id, curve) => {
       const compared = curves.value?.compare(id, curve, 1_000 * sampleSeconds.value) ?? null;
       return compared?.outcome === 'altered' && sampleSeconds.value > maxSampleSeconds ? null : compared;

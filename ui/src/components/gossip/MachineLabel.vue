@@ -1,11 +1,12 @@
 <script setup lang="ts">
 /** The name and value of a machine in the graph, and its tags. Without room, the name appears when the machine is chosen. */
-import { computed } from 'vue';
+import { computed, defineAsyncComponent } from 'vue';
 import { fitName } from '../../domain/graph-scene.js';
 import type { Spot } from '../../domain/graph-seats.js';
 import { usePage } from '../../stores/page.js';
-import AlteredMark from '../machine/AlteredMark.vue';
 import type { MachineLook } from './use-machine-looks.js';
+
+const AlteredMark = defineAsyncComponent(() => import('../machine/AlteredMark.vue'));
 
 const props = defineProps<{
   id: string;
@@ -90,6 +91,8 @@ const note = computed(() => {
 }
 .label > .altered {
   display: block;
+  width: fit-content;
+  margin: 1px auto 0;
 }
 strong {
   font-weight: 600;

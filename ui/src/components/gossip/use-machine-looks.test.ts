@@ -5,6 +5,7 @@ import { meshOf } from '../../domain/mesh.js';
 import { viewOfSnapshot } from '../../domain/network-view.js';
 import { changesOf, idOf, metricOf, nodeOf, snapshotOf } from '../../domain/sample-network.fixture.js';
 import { NetworkRig } from '../../stores/network-rig.fixture.js';
+import { usePage } from '../../stores/page.js';
 import { useMachineLooks } from './use-machine-looks.js';
 
 let rig: NetworkRig;
@@ -52,4 +53,23 @@ it('a program shows the rate of its own counter by name, while the machines keep
   expect(looks?.value.get(idOf(1))).toMatchObject({ ownMetric: 'orders', note: '3 /s', style: { fill: null } });
   expect(looks?.value.get(idOf(0))).not.toHaveProperty('ownMetric');
   expect(rig.network.metric.value?.id).toBe(cpu);
+});
+
+it('a pause holds a value while its age grows, and does not hold the state', async () => {
+  const withCpu = (cpu: number) => nodeOf(1, { ageSeconds: 0, values: { 'system.cpu.utilization': cpu } });
+  const snapshot = snapshotOf([nodeOf(0), withCpu(0.1)]);
+  const mesh = meshOf({ view: viewOfSnapshot(snapshot, 0), reports: [], gossiped: null, sides: [] });
+  const places = computed(() => mesh.places);
+  const hinges = computed(() => []);
+  let looks: ReturnType<typeof useMachineLooks> | undefined;
+  rig = new NetworkRig('', undefined, () => (looks = useMachineLooks(() => mesh, places, hinges)));
+  rig.receive(JSON.stringify(snapshot));
+  usePage().isPaused = true;
+  await vi.advanceTimersByTimeAsync(19_000);
+  rig.receive(JSON.stringify(changesOf({ nodes: [withCpu(0.9)] })));
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(looks?.value.get(idOf(1))).toMatchObject({ note: '10.0 % · 20 s', style: { isStale: true } });
+  rig.receive(JSON.stringify(changesOf({ nodes: [{ ...withCpu(0.9), state: 'failed' }] })));
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(looks?.value.get(idOf(1))?.style.state).toBe('failed');
 });

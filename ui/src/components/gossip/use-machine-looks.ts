@@ -15,7 +15,6 @@ import {
   type NetworkView,
 } from '../../domain/network-view.js';
 import { stateText } from '../../domain/node-state.js';
-import { markOfText, markOfValue } from '../../domain/proof-text.js';
 import { useChosenProof } from '../../stores/chosen-proof.js';
 import { useNetwork } from '../../stores/network.js';
 import { usePage } from '../../stores/page.js';
@@ -43,7 +42,6 @@ interface DrawnValues {
   readonly own: readonly [id: string, value: number | null] | undefined;
 }
 
-const maxMarks = 3;
 const joinedMs = 30_000;
 /** Fewer colours spare most redraws, because a small change of a value then leaves the canvas as it is. */
 const colourSteps = 12;
@@ -130,15 +128,9 @@ export function useMachineLooks(
     return held.get(key) ?? newest;
   }
 
-  function marksOf(view: NetworkView, { node }: KnownNode, { value, own }: DrawnValues): string[] {
-    const proof = proofs.of(node.id);
-    const texts = [...(proof?.evidence.value?.alteredTexts.values() ?? [])].map((text) =>
-      text.field === 'name' ? markOfText(text) : `${printable(text.field)} ${markOfText(text)}`,
-    );
-    const altered =
-      proof?.alterationOf(view.metrics.get(network.metric.value?.id ?? '')) ??
-      (value === null ? proof?.alterationOf(view.metrics.get(own?.[0] ?? '')) : undefined);
-    return [...(altered === undefined ? [] : [markOfValue(altered)]), ...texts].slice(0, maxMarks);
+  function marksOf({ metrics }: NetworkView, id: string, { value, own }: DrawnValues): string[] {
+    const metricId = (value === null ? own?.[0] : undefined) ?? network.metric.value?.id;
+    return proofs.of(id)?.marksOf(metrics.get(metricId ?? '')) ?? [];
   }
 
   function noteOf(
@@ -177,7 +169,7 @@ export function useMachineLooks(
         isBehindRouter: !isBehindRouter && mesh().attachments.get(id)?.isBehindRouter === true,
       },
       tags: tagsOf(id, role),
-      marks: marksOf(view, known, drawn),
+      marks: marksOf(view, id, drawn),
       ...(state === 'alive'
         ? noteOf(view, known, drawn, shortAge(valueSeconds))
         : { note: `${stateText(known.node)} · ${shortAge(recordSeconds)}` }),

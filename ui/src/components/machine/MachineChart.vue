@@ -125,6 +125,8 @@ const isAsking = computed(() => props.mayAsk && answer.value === null && error.v
     >
       <p v-if="alteration !== null"><AlteredMark :text="alteration" /></p>
       <p v-else-if="coverage !== null" class="secondary" data-testid="signed-period">✓ {{ coverage }}</p>
+      <!-- The empty line keeps the plots of one row at the same height. -->
+      <p v-else-if="proof !== null" aria-hidden="true">&nbsp;</p>
       <p v-if="missing !== undefined" class="secondary" data-testid="missing-machines">{{ printable(missing) }}</p>
     </ChartCard>
   </div>

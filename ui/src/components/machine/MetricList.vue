@@ -47,7 +47,7 @@ const groups = computed(() => {
 <template>
   <div class="groups">
     <section v-for="group in groups" :key="group.title" :aria-label="group.title">
-      <h3 class="secondary">{{ group.title }}</h3>
+      <h2 class="secondary">{{ group.title }}</h2>
       <ul>
         <li v-for="line in group.metrics" :key="line.id">
           <button

@@ -58,7 +58,7 @@ const measured = computed(() =>
           <th v-if="!isOneHost" scope="col" class="place">Where</th>
           <th scope="col" class="strip">Last 30 minutes</th>
           <th v-if="hasUptime" scope="col" class="uptime" title="In the last 30 days">Uptime</th>
-          <th scope="col">Now</th>
+          <th scope="col">{{ isStale ? 'Last known' : 'Now' }}</th>
           <th
             v-for="column in measured"
             :key="column"
