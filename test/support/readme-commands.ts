@@ -139,6 +139,12 @@ export const commandsRunElsewhere: readonly {
 }[] = [
   { command: 'npm test', file: '.ci/run', lines: ['npm test --silent\n'] },
   {
+    command:
+      'helm upgrade starling charts/starling --namespace starling --reset-then-reuse-values --set monitoring.enabled=true',
+    file: 'test/hosts/kubernetes/readme.test.ts',
+    lines: ["'--reset-then-reuse-values', '--set', 'monitoring.enabled=true'"],
+  },
+  {
     command: 'k8s/install.sh registry.example.com/team',
     file: 'test/hosts/kubernetes/machines.test.ts',
     lines: ["'k8s/install.sh', 'registry.invalid'"],
