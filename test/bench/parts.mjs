@@ -7,6 +7,7 @@ export const parts = [
   'big-host',
   'requests',
   'series',
+  'disk-writes',
   'page',
   'bounds',
   'outage',
