@@ -89,8 +89,10 @@ function end(ids: readonly string[]): Promise<boolean> {
         </select>
       </label>
       <LimitedText v-model="reason" class="field" label="Reason" :limit="maxSilenceTextBytes" unit="bytes" />
-      <button type="submit" class="button" :aria-disabled="isRunning">Silence</button>
-      <button type="button" class="button" @click="close">Close</button>
+      <span class="controls">
+        <button type="submit" class="button" :aria-disabled="isRunning">Silence</button>
+        <button type="button" class="button" @click="close">Close</button>
+      </span>
     </form>
     <p v-if="error !== ''" role="alert" class="failed">{{ error }}</p>
   </section>
@@ -105,6 +107,9 @@ function end(ids: readonly string[]): Promise<boolean> {
   flex-basis: 100%;
   gap: 8px;
   margin: 8px 0;
+}
+form :deep(input) {
+  margin-left: 4px;
 }
 .silence {
   padding-left: 12px;
