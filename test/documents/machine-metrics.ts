@@ -111,7 +111,7 @@ with \`starling.\` are our own. They differ from version 1.44 of the conventions
 \`process.cpu.time\` no \`cpu.mode\`; and each usage by state has one state.
 
 Counters start at zero with the node, so a restart of the node is an ordinary reset.
-[Prometheus](../alert/prometheus.md#names-and-labels) gets translated names. [Some platforms](../operate/limits.md#platforms) have fewer metrics.
+[Prometheus](../network/prometheus.md#names-and-labels) gets translated names. [Some platforms](../operate/limits.md#platforms) have fewer metrics.
 
 ## Collectors
 

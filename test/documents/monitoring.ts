@@ -8,7 +8,7 @@ import { fleetDashboard } from './dashboards/fleet.js';
 import { internalsDashboard } from './dashboards/internals.js';
 
 const chart = join(import.meta.dirname, '..', '..', 'charts', 'starling');
-/** The jobs in docs/alert/prometheus.md. */
+/** The jobs in docs/network/prometheus.md. */
 const jobs = 'job=~"starling|starling-network"';
 
 interface Alert {
