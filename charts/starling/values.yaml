@@ -90,7 +90,7 @@ containerSecurityContext:
 node:
   # -- `DaemonSet`: one node on each machine, which has its name. `StatefulSet`: a fixed number of nodes
   kind: DaemonSet
-  # -- The nodes only measure their machines, gossip, and serve the API and Prometheus. They probe nothing, evaluate no rule and send no message (docs/operate/kubernetes.md)
+  # -- The nodes only measure their machines, gossip, and serve the API and Prometheus. They probe nothing, evaluate no rule and send no message (docs/network/telemetry-only.md)
   telemetryOnly: false
   # -- DaemonSet only. What a node can reach (docs/reference/kubernetes-access.md). `pod`: only its own pod, which fits the Pod Security level `restricted`. `machine`: also `/proc` and `/sys` of the machine, for its metrics and the map. `full`: also `/`, for PersistentVolumes and further disks. Empty: `machine`
   access: ""

@@ -74,7 +74,7 @@ export const ownSettings = {
     'TELEMETRY_ONLY',
     'false',
     readBoolean,
-    'Runs this node without the monitor: it measures, gossips and serves its values, but probes nothing, evaluates no rule and sends no message (docs/operate/machines.md).',
+    'Runs this node without the monitor: it measures, gossips and serves its values, but probes nothing, evaluates no rule and sends no message (docs/network/telemetry-only.md).',
   ),
   permittedNamespaces: setting(
     'PERMITTED_NAMESPACES',
