@@ -14,7 +14,7 @@ const props = defineProps<{
   name: string;
   selectors: readonly { node: string; rule: string }[];
   findings: readonly Finding[];
-  machine?: NodeSummary;
+  machine?: Pick<NodeSummary, 'id' | 'name' | 'labels'>;
 }>();
 const page = usePage();
 const answer = useSilences();
