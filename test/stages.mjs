@@ -338,7 +338,7 @@ export const stages = [
     needsArm64: true,
     steps: [
       { files: [`${packages}/`, `${integration}/arm64.test.ts`] },
-      { hasOwnNetwork: true, files: [`${browser}/demo.long.test.ts`] },
+      { hasOwnNetwork: true, files: [`${browser}/demo.long.test.ts`, `${browser}/proof.long.test.ts`] },
     ],
   },
   {
