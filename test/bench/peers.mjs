@@ -3,7 +3,7 @@
  * install it, and is used only through its public interface. peers/trials.mjs has the methods, and peers/figures.mjs the goals.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { loadavg, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { canCountBytes } from './idle.mjs';
@@ -59,6 +59,7 @@ export async function compare({ trial, count, bytes, quick, installation, obstac
     await Promise.all(groups.map((group) => group.start(count)));
     await sleep(quick ? 2_000 : settleMs);
     const results = await trials[trial](groups, { bytes, quick });
+    process.stdout.write(`  ${trial}, ${size}: measured at a load of ${loadavg()[0].toFixed(1)}\n`);
     return figuresOf(comparison, Object.fromEntries(groups.map(({ contender }, i) => [contender, results[i]])), size);
   } finally {
     await Promise.all(groups.map((group) => group.stop()));

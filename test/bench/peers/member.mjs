@@ -79,8 +79,9 @@ const commands = {
     return count;
   },
 
+  /** Publishes all values together, so that none of them counts as a recent change. */
   async keepValues({ count, bytes }) {
-    for (let i = 0; i < count; i++) await member.keep?.(`value-${i}`, randomBytes(bytes));
+    await Promise.all(Array.from({ length: count }, (_, i) => member.keep?.(`value-${i}`, randomBytes(bytes))));
   },
 
   async awaitState({ names, state }) {
