@@ -14,7 +14,8 @@ it.skipIf(quiche === null)(
     const validator = new AddressValidator(quiche);
     const validate = (host: string) => {
       const ids = { source: randomBytes(20), destination: randomBytes(20) };
-      const packet = { ...ids, type: 'initial', version: 1, token: Buffer.alloc(0) } as const;
+      const route = ids.destination.toString('latin1');
+      const packet = { ...ids, route, type: 'initial', version: 1, token: Buffer.alloc(0) } as const;
       return validator.validate(packet, transportLimits.minInitialBytes, { host, port: 1 }).type;
     };
     for (let i = 0; i < 3_000; i++) validate(`10.0.${i >> 8}.${i & 255}`);
