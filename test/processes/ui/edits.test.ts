@@ -1,7 +1,7 @@
 /** Two real browsers and the command line edit one real node at once, through the editor that signs with the operator key. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { paths, type PolicyResponse } from '@starling/contract';
+import { paths, type PolicyResponse, type SilencesResponse } from '@starling/contract';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
@@ -24,7 +24,9 @@ let lee: Page;
 const button = (scope: Page | Locator, name: string): Locator => scope.getByRole('button', { name, exact: true });
 const policy = async (): Promise<PolicyResponse | null> => node.get<PolicyResponse>(paths.policy);
 const ruleNamed = async (name: string) => (await policy())?.rules.find((rule) => rule.name === name);
+const silences = async () => (await node.get<SilencesResponse>(paths.silences))?.silences;
 const inBoth = (act: (page: Page) => Promise<unknown>): Promise<unknown> => Promise.all([kim, lee].map(act));
+const cardOf = (page: Page): Locator => page.locator('[data-cause=queue-full]');
 
 async function command(...args: string[]): Promise<string> {
   const { code, stdout, stderr } = await run(today.cli, [...args, '--url', url, '--dir', operator.path]);
@@ -43,6 +45,13 @@ async function freezePolicy(page: Page): Promise<void> {
 /** Lets the next request reach the gateway, and loses its answer. */
 function loseAnswer(page: Page, path: RegExp): Promise<unknown> {
   return page.route(path, (route) => route.fetch().then(() => route.abort()), { times: 1 });
+}
+
+/** The second click of a double click, for a request that has ended after the first click. */
+async function clickAgain(page: Page, target: Locator): Promise<void> {
+  await target.hover();
+  await page.mouse.down({ clickCount: 2 });
+  await page.mouse.up({ clickCount: 2 });
 }
 
 describe.skipIf(browserSkipReason !== '')(`Two people${browserSkipReason}`, () => {
@@ -158,6 +167,95 @@ describe.skipIf(browserSkipReason !== '')(`Two people${browserSkipReason}`, () =
     await button(kim, 'Remove the check').click();
     await kim.getByText('The check database is removed.').waitFor();
     expect((await policy())?.text).not.toContain('database');
+  });
+
+  it('get one silence for a double click, see it on a healthy machine, and both end it', async () => {
+    await kim.goto(`${url}/?node=host-1`);
+    await button(kim, 'Silence ...').click();
+    await kim.getByLabel('Reason').fill('new disk');
+    await button(kim, 'Silence').dblclick();
+    await clickAgain(kim, button(kim, 'End silence'));
+    await lee.goto(`${url}/?view=list`);
+    await lee.getByTestId('node-row').getByText('silenced', { exact: true }).waitFor();
+    await lee.getByTestId('node-row').click();
+    expect(await lee.getByTestId('silence').innerText()).toMatch(/^Silenced until .* new disk/);
+    expect(await silences()).toHaveLength(1);
+    // Neither list may learn of the other's click first.
+    let release = (): void => undefined;
+    const bothHaveClicked = new Promise<void>((resolve) => (release = resolve));
+    await inBoth((page) =>
+      page.route(`**${paths.silences}`, async (route) => {
+        await bothHaveClicked;
+        await route.fallback();
+      }),
+    );
+    await inBoth((page) => button(page, 'End silence').dblclick());
+    release();
+    await inBoth((page) => page.getByTestId('silence').waitFor({ state: 'detached' }));
+    await inBoth(async (page) => expect(await page.getByRole('region', { name: 'Silences' }).count()).toBe(0));
+    expect(await silences()).toEqual([]);
+  });
+
+  it('open an acknowledgement with its comment, and choose between two comments', async () => {
+    fillQueues(node, { mail: 2 });
+    await inBoth((page) => page.goto(`${url}/?view=list`));
+    await button(cardOf(kim), 'I am on it').click();
+    await clickAgain(kim, button(cardOf(kim), 'Withdraw'));
+    await inBoth((page) => button(cardOf(page), 'Add name or comment…').click());
+    await lee.getByLabel('Comment (optional)').fill('rebooting');
+    await kim.getByLabel('Comment (optional)').fill('restoring');
+    await kim.getByLabel('Comment (optional)').press('Enter');
+    expect(await lee.getByTestId('conflict').innerText()).toMatch(/Theirs\s+restoring\s+Yours\s+rebooting/);
+    await button(lee, 'Cancel').click();
+    await button(cardOf(lee), 'Add name or comment…').click();
+    expect(await lee.getByLabel('Comment (optional)').inputValue()).toBe('restoring');
+    await lee.getByLabel('Your name').fill('Lee');
+    await lee.getByLabel('Your name').press('Enter');
+    await cardOf(kim)
+      .getByText(/Acknowledged by Lee.*\(restoring\)/)
+      .waitFor();
+    await button(cardOf(kim), 'Withdraw').click();
+  });
+
+  it('end a silence and remove a mute on the card that shows them', async () => {
+    await fetch(`${url}${paths.silences}?rule=queue-full&for=1h&reason=planned`, { method: 'POST' });
+    await button(cardOf(kim), 'End silence').waitFor();
+    await button(cardOf(kim), 'End silence').click();
+    await kim.getByTestId('silence-note').waitFor({ state: 'detached' });
+    await button(cardOf(kim), 'Mute…').click();
+    await kim.getByLabel('Why?').fill('a long reason '.repeat(10));
+    await kim.getByText('This text has 139 characters. Shorten it to 120.').waitFor();
+    await kim.getByLabel('Why?').fill('known');
+    await button(kim, 'Stop these alerts').click();
+    await button(cardOf(lee), 'Unmute…').waitFor();
+    await button(cardOf(lee), 'Unmute…').click();
+    await button(lee, 'Remove the mute').click();
+    await button(cardOf(lee), 'Mute…').waitFor();
+    expect((await policy())?.mutes).toEqual([]);
+  });
+
+  it('keep the whole draft of a note after a failure and Esc, and get one note', async () => {
+    await cardOf(lee).getByRole('link', { name: 'Report' }).click();
+    await button(lee, 'Add a note').click();
+    const note = lee.getByRole('textbox', { name: 'Note' });
+    await note.focus();
+    await lee.keyboard.insertText('Rolled back\n'.repeat(100));
+    await lee.getByText('This text has 1,199 bytes. Shorten it to 1,000.').waitFor();
+    await lee.getByText('without its line breaks').waitFor();
+    await note.fill('Rolled back');
+    await lee.getByLabel('Your name').fill('Lee');
+    await loseAnswer(lee, /\/notes\?/);
+    await button(lee, 'Save note').click();
+    await lee.getByText('It is unknown whether the change was made.').waitFor();
+    await lee.keyboard.press('Escape');
+    await note.waitFor({ state: 'detached' });
+    await button(lee, 'Add a note').click();
+    expect(await note.inputValue()).toBe('Rolled back');
+    await button(lee, 'Save note').click();
+    await note.waitFor({ state: 'detached' });
+    await lee.reload();
+    await lee.getByTestId('notes').waitFor();
+    expect(await lee.getByTestId('notes').getByText('Rolled back').count()).toBe(1);
   });
 
   it('forget a machine that has shut down, on its page', async () => {
