@@ -15,7 +15,6 @@ const unsplitPages = [
   'docs/operate/certificates.md',
   'docs/operate/kubernetes.md',
   'docs/operate/limits.md',
-  'docs/network/README.md',
 ];
 
 /** Counts the words of prose and of examples. The lines of tables and other punctuation are no words. */

@@ -18,6 +18,8 @@ import {
 
 const textOf = (path: string): string => readFileSync(join(import.meta.dirname, '..', '..', path), 'utf8');
 
+const demoPages = ['docs/start/demo.md', 'docs/detect/tour.md'];
+
 /** The page about hosts begins with the commands that install two hosts. */
 const [hostsIntroduction = ''] = textOf('docs/start/hosts.md').split(/^## /m);
 
@@ -33,9 +35,7 @@ it('the search finds commands in indented blocks, fenced blocks and sentences, a
 it('each command of the first pages has a test, and each tested command is on one of these pages', () => {
   const steps = [...demoWalkthrough, ...optionsWalkthrough, ...notificationWalkthrough, ...operatorWalkthrough];
   const inReadme = commandsIn(textOf('README.md'));
-  const commands = [
-    ...new Set([...inReadme, ...[textOf('docs/start/demo.md'), hostsIntroduction].flatMap(commandsIn)]),
-  ];
+  const commands = [...new Set([...inReadme, ...[...demoPages.map(textOf), hostsIntroduction].flatMap(commandsIn)])];
   const readByTests = [...Object.values(clusterLines), tenPodsLine, composeLine].map(readmeLine);
   const tested = [...[...steps, ...commandsRunElsewhere].map(({ command }) => command), ...readByTests];
   expect(commands.sort(), 'Update test/support/readme-commands.ts').toEqual(tested.sort());
@@ -46,15 +46,15 @@ it.each(commandsRunElsewhere)('$file runs $command', ({ file, lines }) => {
   expect(lines.filter((line) => !source.includes(line))).toEqual([]);
 });
 
-it('the test plays the tour of the demo in the order of its page', () => {
-  const inSecondTerminal = (command: string): boolean => command.startsWith('npx ');
-  const played = demoWalkthrough.map(({ command }) => command).filter(inSecondTerminal);
-  expect(commandsIn(textOf('docs/start/demo.md')).filter(inSecondTerminal)).toEqual(played);
+it.each(demoPages)('the test plays the commands of %s in the order of that page', (page) => {
+  const inSecondTerminal = commandsIn(textOf(page)).filter((command) => command.startsWith('npx '));
+  const played = demoWalkthrough.map(({ command }) => command).filter((command) => inSecondTerminal.includes(command));
+  expect(inSecondTerminal).toEqual(played);
 });
 
-it('the README, the start page and the web UI have the same command for ten pods', () => {
+it('the README, the manual and the web UI have the same command for ten pods', () => {
   const line = readmeLine(tenPodsLine);
-  expect(commandsIn(textOf('docs/start/kubernetes.md'))).toContain(line);
+  expect(commandsIn(textOf('docs/start/ten-pods.md'))).toContain(line);
   expect(stepsForTenPods('starling/starling').map(({ text }) => text)).toEqual([line]);
 });
 

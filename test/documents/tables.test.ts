@@ -11,7 +11,7 @@ import { alertRules, chartCauses, dashboards, withoutKubernetes } from './monito
 import { noMessagePage } from './no-message.js';
 import { protocolLimitsPage } from './protocol-limits.js';
 import { recordKindsPage } from './record-kinds.js';
-import { alerts, alertsPage, metricsPage, rulesPage, settingsPage } from './tables.js';
+import { alerts, metricsPage, rulesPage, settingsPage } from './tables.js';
 
 const folder = join(import.meta.dirname, '..', '..', 'docs');
 
@@ -24,7 +24,6 @@ it.each<[string, () => string | Promise<string>]>([
   ['reference/no-message.md', noMessagePage],
   ['reference/gaps.md', gapsPage],
   ['reference/messages.txt', messagesText],
-  ['reference/alerts.md', alertsPage],
   ['reference/http-api.md', httpApiPage],
   ['reference/protocol-limits.md', protocolLimitsPage],
   ['reference/record-kinds.md', recordKindsPage],
@@ -52,6 +51,12 @@ describe('docs/alerts.md', () => {
   it('has a section for every alert, in order', () => {
     const sections = [...runbook.matchAll(/^#+ (Starling\w+)$/gm)].map(([, name]) => name);
     expect(sections).toEqual(alerts.map(({ alert }) => alert));
+  });
+
+  it.each(alerts)('states the severity and the delay of $alert', ({ alert, severity, for: duration }) => {
+    const severityText = severity.includes('$labels.severity') ? 'that of the finding' : severity;
+    const delayText = duration === '0m' ? 'at once' : `after ${duration.replace(/m$/, ' min')}`;
+    expect(runbook).toContain(`## ${alert}\n\nSeverity: ${severityText}. Fires ${delayText}.\n`);
   });
 
   it('explains only limits that are reported', () => {

@@ -156,24 +156,11 @@ interface Alert {
   readonly alert: string;
   readonly for: string;
   readonly severity: string;
-  readonly summary: string;
 }
 
 export const alerts: readonly Alert[] = (
   parse(readFileSync(join(root, 'charts', 'starling', 'alerts.yaml'), 'utf8')) as { alerts: Alert[] }
 ).alerts;
-
-function alertsTable(): string {
-  return table(
-    ['Alert', 'Severity', 'After', 'Summary'],
-    alerts.map(({ alert, severity, for: duration, summary }) => [
-      `[${alert}](../alerts.md#${alert.toLowerCase()})`,
-      severity,
-      duration,
-      summary.replaceAll(/\{\{ \$labels\.(\w+) \}\}/g, '&lt;$1>').replaceAll(/\{\{ \$value.*? \}\}/g, '&lt;value>'),
-    ]),
-  );
-}
 
 function conditionsTable(): string {
   return table(
@@ -303,15 +290,5 @@ export function rulesPage(): string {
     `A node finds these problems on its machine. [Rules and the policy](../alert/rules.md) says how to change the rules. No node publishes the metrics \`starling.link.*\`: they name the values of single links, which only the [rules about links](../detect/resources.md#the-network) evaluate.
 
 ${conditionsTable()}`,
-  );
-}
-
-/** docs/reference/alerts.md */
-export function alertsPage(): string {
-  return page(
-    'Alert rules',
-    `\`monitoring.rules.enabled\` of the chart creates them.
-
-${alertsTable()}`,
   );
 }

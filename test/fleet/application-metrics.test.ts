@@ -1,4 +1,4 @@
-/** Follows docs/detect/custom-metrics.md, whose page, label, command and rule this story takes from the manual itself. */
+/** Follows two pages of the manual, from which this story takes its page of metrics, label, command and rule. */
 import { readFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import { parse } from 'yaml';
@@ -7,7 +7,9 @@ import { RecordedEngine } from './rig/docker.js';
 import type { Machine } from './rig/machine.js';
 import { story } from './rig/story.js';
 
-const manual = readFileSync(new URL('../../docs/detect/custom-metrics.md', import.meta.url), 'utf8');
+const manual = ['detect/custom-metrics.md', 'alert/own-numbers.md']
+  .map((path) => readFileSync(new URL(`../../docs/${path}`, import.meta.url), 'utf8'))
+  .join('\n');
 const [page = '', compose = '', policy = ''] = Array.from(manual.matchAll(/^```\w+\n(.*?)^```/gms), ([, text]) => text);
 const command = /^ {4}starling (history .*)/m.exec(manual)?.[1]?.split(' ') ?? [];
 

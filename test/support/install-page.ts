@@ -2,13 +2,23 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+/** Returns a page below docs/, or only one of its sections if the path ends in `#` and a heading. */
+function readPage(path: string): string {
+  const [file = '', heading] = path.split('#');
+  const text = readFileSync(join(import.meta.dirname, '..', '..', 'docs', file), 'utf8');
+  if (heading === undefined) return text;
+  const section = text.split(/^## /m).find((candidate) => candidate.startsWith(`${heading}\n`));
+  if (section === undefined) throw new Error(`${file} has no section "${heading}".`);
+  return section;
+}
+
 export class InstallPage {
   /** The lines of the page's code blocks that have not been taken yet. */
   remaining: readonly string[];
 
-  /** The keys of `replacements` are the placeholders of the page, such as the address of ntfy. */
-  constructor(name: string, replacements: Readonly<Record<string, string>>, folder = 'start') {
-    let text = readFileSync(join(import.meta.dirname, '..', '..', 'docs', folder, `${name}.md`), 'utf8');
+  /** The keys of `replacements` are the placeholders of the pages, such as the address of ntfy. */
+  constructor(paths: readonly string[], replacements: Readonly<Record<string, string>>) {
+    let text = paths.map(readPage).join('\n');
     for (const [placeholder, value] of Object.entries(replacements)) text = text.replaceAll(placeholder, value);
     this.remaining = text.match(/(?<=^ {4})\S.*/gm) ?? [];
   }

@@ -1,5 +1,5 @@
 /**
- * Assigns each command of README.md, of docs/start/demo.md and of the introduction of docs/start/hosts.md to a test.
+ * Assigns each command of README.md, of the demo's two pages and of the introduction of docs/start/hosts.md to a test.
  * test/documents/readme.test.ts fails if a command is missing here, and test/processes/package/readme.test.ts runs the
  * walkthroughs.
  */
@@ -105,8 +105,8 @@ export const notificationWalkthrough: readonly ReadmeStep[] = [
 
 export const operatorWalkthrough: readonly ReadmeStep[] = [
   {
-    command: 'starling init --seeds web-1,web-2 --notify ntfy:https://ntfy.sh/YOUR-TOPIC',
-    output: /Seeds: web-1:9740, web-2:9740\nNotifications: ntfy /,
+    command: 'starling init --seeds web-1,web-2',
+    output: /Seeds: web-1:9740, web-2:9740\nNotifications: none\./,
   },
 ];
 

@@ -12,12 +12,16 @@ import { buildImages } from './images.js';
 const poll = { timeout: 180_000, interval: 2_000 };
 
 it('the page about Compose leads to a message, a policy, a second host and a clean removal', async () => {
-  const page = new InstallPage('docker', { 'https://ntfy.sh': ntfyOrigin(hostAddress(1)), 'sudo ': '' });
+  const page = new InstallPage(['start/docker.md', 'alert/first-message.md#With Docker Compose'], {
+    'https://ntfy.sh': ntfyOrigin(hostAddress(1)),
+    'sudo ': '',
+  });
   const site = await Site.open(2);
   const [first, second] = [await Engine.start(site, 1), await Engine.start(site, 2)];
   for (const engine of [first, second]) await buildImages(engine);
   const readMessages = startNtfy(site, 1);
 
+  await first.run(page.take(/^docker compose up/));
   await first.run(page.take(/^STARLING_NOTIFY/));
   await expect.poll(readMessages, poll).toContain(':9743/');
   expect(await first.run(page.take(/sign-in/))).toContain('#sign-in=');

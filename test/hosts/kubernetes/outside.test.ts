@@ -21,7 +21,7 @@ const chartPolicy = 'mutes: { shared-computer: { rule: [overloaded, cpu-busy, io
 describe.runIf(outsideSkipReason === '')(`a host outside the cluster${outsideSkipReason}`, () => {
   let outside: Outside;
   const replacements = { 'vps.example.com': hostAddress, 'ntfy:https://ntfy.sh/YOUR-TOPIC': chatReceiver };
-  const page = new InstallPage('outside', replacements, 'operate');
+  const page = new InstallPage(['operate/outside.md'], replacements);
   const outage = { startMs: 0, earlierMessages: 0 };
   let watchedSinceMs = 0;
 

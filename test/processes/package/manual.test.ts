@@ -18,7 +18,7 @@ const poll = { timeout: 120_000, interval: 2_000 };
 
 it.runIf(canRun)('the page about hosts leads to four hosts and a message', { timeout: 900_000 }, async () => {
   // The machines have dpkg, but none of the state of apt.
-  const page = new InstallPage('hosts', {
+  const page = new InstallPage(['start/hosts.md', 'start/hosts-without-ssh.md', 'alert/first-message.md#On hosts'], {
     'https://ntfy.sh': 'http://laptop:9099',
     'sudo ': '',
     'apt install': 'dpkg -i',
@@ -43,7 +43,7 @@ it.runIf(canRun)('the page about hosts leads to four hosts and a message', { tim
   await machines.run('web-4', page.take(/^starling join/));
   const status = `${page.take(/^starling status/)} || true`;
   for (const host of hosts) await expect.poll(() => machines.run('laptop', status), poll).toContain(host);
-  await machines.run('laptop', page.take(/notify test/));
+  await machines.run('laptop', page.take(/^starling (?:receivers|notify test)/));
   expect(await machines.run('laptop', 'cat messages')).toMatch(/test/i);
   const { stdout, stderr } = await machines.try('laptop', page.take(/^starling doctor/));
   expect(stdout, stderr).toMatch(/^Watched: .*\nMessages: \d machines send to ntfy/);
