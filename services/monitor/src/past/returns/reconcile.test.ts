@@ -66,3 +66,16 @@ it('the summaries of a long log are limited, and old warnings push out no outage
   expect(summaries.map(({ name }) => name).filter((name) => !name.startsWith('warning'))).toEqual(['shop']);
   expect(summaries).toHaveLength(1_000);
 });
+
+it('two occurrences of one finding stay apart, although the second begins when the first ends', () => {
+  const next = { ...shop, id: incidentIdOf(shop.finding.key, shop.lastMs), startMs: shop.lastMs };
+  const second = { ...next, lastMs: next.startMs + 55_000 };
+  const peers = [peerWith([shop, second]), peerWith([shop, second])];
+  const unfinished = { ...shop, outcome: 'unknown', lastMs: shop.lastMs - 1_000 } as const;
+  const adopted = { ...second, source: 'recorded' } as const;
+  expect(reconcile([unfinished], peers, restart)).toEqual(expect.arrayContaining([shop, adopted]));
+  const returned = { ...restart, absence: { fromMs: shop.startMs, untilMs: second.lastMs } };
+  expect(reconcile([shop, adopted], peers, returned)).toEqual([]);
+  expect(reconcile([], [peerWith([shop]), peerWith([shop, second])], restart)).toMatchObject([{ id: shop.id }]);
+  expect(reconcile([{ ...shop, lastMs: second.lastMs }], peers, restart)).toEqual([]);
+});

@@ -35,16 +35,28 @@ export function reconcile(
   const changed = new Map<string, LoggedIncident>();
   /** This node's ids of the incidents, by the ids that the peers use. */
   const incidentIds = new Map<string, string>();
-  for (const claims of occurrencesIn(peers)) {
-    const told = withAcknowledgements(agreedOn(claims), confirmedAcknowledgementsOf(claims, peers));
-    const own = (ownByKey.get(told.finding.key) ?? []).filter((entry) => overlap(entry, told));
+  const occurrences = occurrencesIn(peers).map((claims) => ({
+    claims,
+    told: withAcknowledgements(agreedOn(claims), confirmedAcknowledgementsOf(claims, peers)),
+  }));
+  const toldByKey = groupBy(
+    occurrences.map(({ told }) => told),
+    ({ finding }) => finding.key,
+  );
+  const toldOf = new Map(logged.map((entry) => [entry, bestMatchOf(entry, toldByKey.get(entry.finding.key) ?? [])]));
+  for (const { claims, told } of occurrences) {
+    const alike = ownByKey.get(told.finding.key) ?? [];
+    const own = alike.filter((entry) => toldOf.get(entry) === told);
     const ownId = own.find(({ finding }) => finding.incident !== undefined)?.finding.incident;
     if (ownId !== undefined && told.finding.incident !== undefined) incidentIds.set(told.finding.incident, ownId);
     for (const entry of correctionsOf(own, told, ownReturn.absence)) changed.set(entry.id, entry);
     // A node that was cut off has its own entry for what its peers call its absence.
     const isOwnCut =
       isAbsence(told.finding) && cutOff.some((cut) => cut.finding.node === told.finding.node && overlap(cut, told));
-    const isMissed = own.length === 0 && told.outcome !== 'open' && told.startMs <= ownReturn.absence.untilMs;
+    // This node may have one entry for a time in which its peers saw the finding resolve and fire again.
+    const middleMs = (told.startMs + told.lastMs) / 2;
+    const isLogged = own.length > 0 || alike.some(({ startMs, lastMs }) => startMs <= middleMs && middleMs <= lastMs);
+    const isMissed = !isLogged && told.outcome !== 'open' && told.startMs <= ownReturn.absence.untilMs;
     const isNewId = !changed.has(told.id) && !logged.some(({ id }) => id === told.id);
     if (isMissed && !isOwnCut && isNewId && isConfirmed(told, claims, peers, ownReturn)) changed.set(told.id, told);
   }
@@ -58,16 +70,31 @@ export function reconcile(
 function occurrencesIn(peers: readonly PeerLog[]): Claims[] {
   const all = peers.flatMap(({ entries }, peer) => entries.map((entry) => ({ peer, entry })));
   return [...groupBy(all, ({ entry }) => entry.finding.key).values()].flatMap((alike) => {
-    const occurrences: Map<number, LoggedIncident>[] = [];
-    for (const { peer, entry } of alike) {
-      const known = occurrences.find(
-        (claims) => !claims.has(peer) && [...claims.values()].some((other) => overlap(other, entry)),
-      );
-      if (known === undefined) occurrences.push(new Map([[peer, entry]]));
-      else known.set(peer, entry);
+    const claimsOf = new Map<LoggedIncident, Map<number, LoggedIncident>>();
+    for (const [peer, items] of groupBy(alike, (item) => item.peer)) {
+      const earlier = [...claimsOf.keys()];
+      const entries = items.map(({ entry }) => entry);
+      for (const entry of entries) {
+        const match = bestMatchOf(entry, earlier);
+        const known = match !== undefined && bestMatchOf(match, entries) === entry ? claimsOf.get(match) : undefined;
+        const claims = known === undefined || known.has(peer) ? new Map<number, LoggedIncident>() : known;
+        claimsOf.set(entry, claims.set(peer, entry));
+      }
     }
-    return occurrences;
+    return [...new Set(claimsOf.values())];
   });
+}
+
+/** Returns the candidate with the entry's id, or else with the largest overlap, or else with the nearest start. */
+function bestMatchOf(entry: LoggedIncident, candidates: readonly LoggedIncident[]): LoggedIncident | undefined {
+  const sharedMs = ({ startMs, lastMs }: LoggedIncident): number =>
+    Math.min(lastMs, entry.lastMs) - Math.max(startMs, entry.startMs);
+  const apartMs = ({ startMs }: LoggedIncident): number => Math.abs(startMs - entry.startMs);
+  const near = candidates.filter((candidate) => overlap(candidate, entry));
+  return (
+    near.find(({ id }) => id === entry.id) ??
+    near.sort((a, b) => sharedMs(b) - sharedMs(a) || apartMs(a) - apartMs(b))[0]
+  );
 }
 
 /** Returns the entry with the median times. Only the peers that have seen the end decide about the end. */
