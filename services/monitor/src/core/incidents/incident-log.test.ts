@@ -225,6 +225,14 @@ it('a problem that lasted only a moment before a restart cannot have been announ
   expect([...rig.restarted(3).log.interrupted.keys()]).toEqual([disk(99).key]);
 });
 
+it('an incident that a node has adopted after its end cannot have been announced by that node', () => {
+  const [peer, rig] = [new Rig(), new Rig()];
+  peer.see(1, disk(99));
+  peer.see(2);
+  rig.log.adopt(peer.log.incidents.map((incident) => ({ ...incident, source: 'recorded' })));
+  expect([peer, rig].map((node) => node.restarted(3).log.interrupted.size)).toEqual([1, 0]);
+});
+
 describe('an incident with a victim', () => {
   const shop = findingOf('a', 'shop', { since: timeAt(1) });
   const victimOf = ({ key }: Finding): Finding => ({ ...shop, role: 'affected', causeKey: key });

@@ -114,8 +114,10 @@ export class IncidentLog {
    */
   restore(saved: readonly LoggedIncident[]): void {
     for (const incident of [...saved].sort((a, b) => a.startMs - b.startMs)) {
-      const { outcome, lastMs, finding } = incident;
-      const mayLackEnd = lastMs > this.#runStartMs - unsentEndMs && lastMs - incident.startMs >= minAnnouncedMs;
+      const { outcome, source, lastMs, finding } = incident;
+      // An entry that was adopted from the peers had ended before this node learned of it, so this node has sent no alert.
+      const mayLackEnd =
+        source === 'observed' && lastMs > this.#runStartMs - unsentEndMs && lastMs - incident.startMs >= minAnnouncedMs;
       if ((outcome === 'open' || mayLackEnd) && !isTransient(finding)) this.interrupted.set(finding.key, finding);
       this.#put(outcome === 'open' ? { ...incident, outcome: 'unknown' } : incident);
     }
