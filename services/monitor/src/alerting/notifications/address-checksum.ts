@@ -4,15 +4,28 @@ import type { Reading } from '@starling/telemetry/feature/feature';
 import type { NamedAddress } from '../../core/feature/receiver-transport.js';
 import { receiptLimits } from '../common/receipts-record.js';
 
+/** An address is a secret, and every member reads the checksum. So the checksum has only 8 bits, which confirm no guess. */
+export function checksumOf({ href }: URL): number {
+  return createHash('sha256').update(href).digest().readUInt8(0);
+}
+
 /**
- * An address is a secret, and every member reads the checksum. So the checksum has only 8 bits, which confirm no guess.
- * @param taken checksums that the result must avoid
+ * Returns a different checksum for each of one sender's addresses on one server, whatever their order. Addresses with equal
+ * checksums all give that checksum up, because another sender may use it for any one of them.
  */
-export function checksumOf({ href }: URL, taken: readonly number[] = []): number {
-  let checksum = createHash('sha256').update(href).digest().readUInt8(0);
-  for (let tries = taken.length; tries > 0 && taken.includes(checksum); tries--)
-    checksum = (checksum + 1) % (receiptLimits.maxChecksum + 1);
-  return checksum;
+export function distinctChecksumsOf(urls: readonly URL[]): number[] {
+  const plain = urls.map(checksumOf);
+  const checksums = [...plain];
+  const taken = new Set(plain);
+  const count = receiptLimits.maxChecksum + 1;
+  for (const [i, url] of [...urls.entries()].sort(([, a], [, b]) => (a.href < b.href ? -1 : 1))) {
+    let checksum = checksumOf(url);
+    if (plain.indexOf(checksum) === plain.lastIndexOf(checksum)) continue;
+    while (taken.has(checksum) && taken.size < count) checksum = (checksum + 1) % count;
+    taken.add(checksum);
+    checksums[i] = checksum;
+  }
+  return checksums;
 }
 
 /** Lets the web UI point out senders whose receivers have the same name, but different addresses. */

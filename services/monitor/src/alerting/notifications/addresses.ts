@@ -1,8 +1,9 @@
 /** Parses the configured notification addresses. They often contain secrets, so error messages never quote them. */
+import { groupBy } from '@starling/contract';
 import type { Result } from '@starling/gossip';
 import type { NamedAddress } from '../../core/feature/receiver-transport.js';
 import { receiverNamePattern } from '../../records/notification-records.js';
-import { checksumOf } from './address-checksum.js';
+import { distinctChecksumsOf } from './address-checksum.js';
 import { isMailUrl } from './mail-address.js';
 import type { Receiver } from './receiver.js';
 import * as listedReceivers from './receivers/index.js';
@@ -89,12 +90,11 @@ export function readSinks(text: string): Result<readonly Sink[]> {
     if (!sink.ok) return { ok: false, reason: `item ${sinks.length + 1}: ${sink.reason}` };
     const { name } = sink.value;
     const namesakes = sinks.filter((other) => serverOf(other) === name);
-    const taken = namesakes.flatMap(({ checksum }) => checksum ?? []);
-    sinks.push({
-      ...sink.value,
-      name: namesakes.length === 0 ? name : `${name} #${namesakes.length + 1}`,
-      checksum: checksumOf(sink.value.url(), taken),
-    });
+    sinks.push({ ...sink.value, name: namesakes.length === 0 ? name : `${name} #${namesakes.length + 1}` });
+  }
+  for (const channels of groupBy(sinks, serverOf).values()) {
+    const checksums = distinctChecksumsOf(channels.map(({ url }) => url()));
+    for (const [i, sink] of channels.entries()) sinks[sinks.indexOf(sink)] = { ...sink, checksum: checksums[i] };
   }
   const ids = sinks.map(sinkIdOf);
   const isShared = (sink: Sink): boolean => ids.filter((id) => id === sinkIdOf(sink)).length > 1;

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
 import { receiptsKind } from '../common/receipts-record.js';
+import { checksumOf } from './address-checksum.js';
 import { readSinks } from './addresses.js';
 import { SenderNetwork } from './notifier.fixture.js';
 
@@ -69,6 +70,33 @@ describe('two channels on one server', () => {
     isOld = false;
     await start(network, both, both);
     failing.recover();
+    await pass(network, true);
+    expect(await pass(network, false)).toEqual([wholeStory, wholeStory]);
+  });
+});
+
+describe('two channels of one sender whose addresses have the same checksum', () => {
+  const checksumOfAddress = (address: string): number => checksumOf(new URL(address.replace('slack:', '')));
+  const candidates = Array.from({ length: 5_000 }, (_, i) => `${first}?token=${i}`);
+  const twin = candidates.find((address) => checksumOfAddress(address) === checksumOfAddress(second)) ?? '';
+
+  it.each([
+    [`${twin},${second}`, second],
+    [second, `${twin},${second}`],
+    [`${second},${twin}`, twin],
+    [twin, `${second},${twin}`],
+  ])('lose no message if the senders have %s and %s', async (...addresses) => {
+    const network = await start(await SenderNetwork.start(0), ...addresses);
+    await pass(network, true);
+    expect((await pass(network, false)).map((told) => [...new Set(told)])).toEqual([wholeStory, wholeStory]);
+  });
+
+  it('get each message once from senders that list them in different orders, although one channel fails', async () => {
+    const network = await start(await SenderNetwork.start(0), `${twin},${second}`, `${second},${twin}`);
+    network.receivers.other.fail();
+    await pass(network, true);
+    network.kill(network.receivers.chat.requests[0]?.sender ?? '');
+    network.receivers.other.recover();
     await pass(network, true);
     expect(await pass(network, false)).toEqual([wholeStory, wholeStory]);
   });
