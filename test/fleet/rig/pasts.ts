@@ -68,7 +68,11 @@ function problemOf({ finding }: Told): string {
   return isAway ? 'absence' : finding.key;
 }
 
-/** Among the entries of one problem, a machine's own `cut-off` stands for the `missing` of its peers. */
+function hasSameKey(a: Told, b: Told): boolean {
+  return a.finding.key === b.finding.key;
+}
+
+/** Where a node lacks an entry's key, a machine's own `cut-off` stands for the `missing` of its peers. */
 function hasSameSubject({ finding: a }: Told, { finding: b }: Told): boolean {
   return a.key === b.key || (a.node !== '' && a.node === b.node);
 }
@@ -81,12 +85,11 @@ function differencesOf(teller: Past, other: Past, nowMs: number): string[] {
         const versions = (other.byProblem.get(problem) ?? []).filter((version) => overlap(version, entry));
         const claim = `${teller.name} has "${entry.finding.sentence}" ${describePeriod(entry)}`;
         if (versions.length === 0) return `${claim}, and ${other.name} lacks it`;
-        const alike = versions.filter((version) => hasSameSubject(version, entry));
+        const isAlike = versions.some((version) => hasSameKey(version, entry)) ? hasSameKey : hasSameSubject;
+        const alike = versions.filter((version) => isAlike(version, entry));
         if (alike.length === 0 || alike.some(({ outcome }) => outcome !== 'resolved' && outcome !== 'open')) return [];
         // One node may have two entries for a fault that has paused for a moment, so both sides are joined.
-        const own = entries.filter(
-          (part) => hasSameSubject(part, entry) && alike.some((version) => overlap(version, part)),
-        );
+        const own = entries.filter((part) => isAlike(part, entry) && alike.some((version) => overlap(version, part)));
         return isSamePeriod(own, alike) ? [] : `${claim}, and ${other.name} ${alike.map(describePeriod).join(' and ')}`;
       }),
   );

@@ -147,3 +147,9 @@ it('the end of a crash of the balancer calls the shop resolved, unless an open a
   expect(violated(steps, ofBalancer)).toContain('truthful');
   expect(violated(steps, { 130: `Critical: ${databaseDown}\nAffected: shop`, ...ofBalancer })).toEqual([]);
 });
+
+it('after a mishap, no alert may call a machine missing that has been up for a minute', () => {
+  const kill: Step = { at: 100, act: 'kill-sender', on: 'host-1', until: 200 };
+  const alert = 'Critical: host-1 is missing because it stopped answering';
+  expect([150, 250, 270].map((at) => violated([kill], { [at]: alert }))).toEqual([[], [], ['truthful']]);
+});

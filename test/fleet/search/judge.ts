@@ -24,6 +24,8 @@ export const limits = {
   riskMs: 60_000,
   /** A message may describe a state that has ended this long ago. */
   lagMs: 150_000,
+  /** No alert may call a machine missing that has been back for this time. */
+  returnMs: 60_000,
 } as const;
 
 export const properties = {
@@ -98,6 +100,8 @@ export function judge(run: Run): Verdict {
   const covered = alerts.filter((alert) => isCoveredCrash(alert, run));
   const leads = alerts.flatMap(({ atMs, leads: own }) => own.map((lead) => ({ lead, atMs })));
   const time = (atMs: number): string => `${Math.round((atMs - run.startMs) / 1_000)} s`;
+  // A mishap may delay or repeat a message, and has findings of its own.
+  const hasMishap = run.deeds.some(({ role }) => role === 'mishap');
   const texts: Record<Property, string[]> = {
     told: lasting
       .filter((episode) => !isToldInTime(episode))
@@ -124,20 +128,22 @@ export function judge(run: Run): Verdict {
       .filter(({ level }) => level === 'critical')
       .map(({ atMs, line }) => `at ${time(atMs)}, nobody was harmed by "${line}"`),
     bounded: run.messages.length > maxMessagesOf(run, episodes) ? [`${run.messages.length} messages were sent`] : [],
-    truthful: [
-      ...falseRecoveries(statements, episodes, run),
-      ...falseLastWords(statements, lasting, run),
-      ...falseAlibis(alerts, episodes, run),
-    ].slice(0, 1),
+    truthful: hasMishap
+      ? falseAbsences(alerts, run).slice(0, 1)
+      : [
+          ...falseRecoveries(statements, episodes, run),
+          ...falseLastWords(statements, lasting, run),
+          ...falseAlibis(alerts, episodes, run),
+        ].slice(0, 1),
     waited: run.longWaits?.slice(0, 1) ?? [],
     believed: run.falseBeliefs?.slice(0, 1) ?? [],
     final: run.changedIncidents?.slice(0, 1) ?? [],
     past: run.differingPasts?.slice(0, 1) ?? [],
     agreed: run.disagreements?.slice(0, 1) ?? [],
   };
-  // A mishap may delay or repeat a message, and has findings of its own.
-  const hasMishap = run.deeds.some(({ role }) => role === 'mishap');
-  const judged = hasMishap ? (['waited', 'believed', 'agreed', 'past'] as const) : (Object.keys(texts) as Property[]);
+  const judged = hasMishap
+    ? (['truthful', 'waited', 'believed', 'agreed', 'past'] as const)
+    : (Object.keys(texts) as Property[]);
   const trials = { told: lasting.length, cause: namedCauses.length, leads: leads.length, severity: covered.length };
   const trialsOf = (property: Property): number => (property in trials ? trials[property as keyof typeof trials] : 1);
   const countNamed = (maxLeads: number): number =>
@@ -353,6 +359,19 @@ function maxMessagesOf({ deeds }: Run, episodes: readonly Episode[]): number {
   const acknowledgements = deeds.filter(({ step }) => step.act === 'acknowledge').length;
   // The property `quiet` reports the messages of a run without a fault.
   return Math.max(3, 3 * faults + episodes.length + acknowledgements);
+}
+
+/** Finds the alerts about a missing machine that no step has taken away shortly before. */
+function falseAbsences(alerts: readonly Statement[], { deeds, startMs }: Run): string[] {
+  return alerts.flatMap(({ atMs, line }) => {
+    const host = /\b(host-\d+) is missing/.exec(line)?.[1];
+    const isAway = ({ step, role, defects, fromMs, toMs }: Deed): boolean =>
+      (role === 'mishap' ? step.on === host : defects.some((id) => id === host || id === `${host}:node`)) &&
+      fromMs <= atMs &&
+      atMs < toMs + limits.returnMs;
+    if (host === undefined || deeds.some(isAway)) return [];
+    return `at ${Math.round((atMs - startMs) / 1_000)} s, ${host} had been up for a minute despite "${line}"`;
+  });
 }
 
 /** Finds each "Resolved" whose subject has been broken without a break, from well before the message until after it. */
