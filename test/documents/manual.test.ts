@@ -7,8 +7,7 @@ import { runCommandLine } from '../../services/cli/src/parser.js';
 import { anchorsOf, documents, filesIn, textOf } from './pages.js';
 
 const pages = documents.filter((document) => document.startsWith('docs/'));
-const userPages = pages.filter((page) => /^docs\/(?:start|detect|alert|investigate|operate)\//.test(page));
-const taskPages = [...userPages, ...pages.filter((page) => page.startsWith('docs/network/'))];
+const taskPages = pages.filter((page) => /^docs\/(?:start|network|detect|alert|investigate|operate)\//.test(page));
 const unsplitPages = [
   'docs/detect/entrances.md',
   'docs/investigate/incidents.md',
@@ -49,7 +48,7 @@ describe('the commands of the manual', () => {
   /** Compose's service `admin` runs `starling` with the arguments that it gets. A shell function only passes `"$@"` on. */
   const examplePattern =
     /^ {4}(?:(?:\$|sudo|npx|ssh \S+|.* exec .*) )?(?:starling|docker .* --rm(?: -T)? admin) (?!"\$@")(.+)/gm;
-  const examples = userPages.flatMap((page) =>
+  const examples = taskPages.flatMap((page) =>
     Array.from(textOf(page).matchAll(examplePattern), ([, line = '']) => ({
       page,
       line: line.split(/ +[#<>|&]/)[0] ?? '',
