@@ -167,8 +167,9 @@ it('the status of one machine gives the reason and the remedy of a note', () => 
   const draft = { subject: id, cause: 'check-down', severity: 'critical', text: 'the site is down' } as const;
   const note = completeFinding({ ...draft, ...quietIf({ 'entrances-only-shown': true }) }, { nameOf: () => 'db-1' });
   const graph = { subjects: [], neededBy: [], indirectlyNeededBy: [], needs: [], isTruncated: false };
+  const status = { ...graph, name: 'db-1', findings: [note], services: [], caveats: [] };
   const { asOf } = answer('db-1');
-  expect(formatStatusOfOne({ ...graph, name: 'db-1', findings: [note] }, 'alive', asOf.time, false)).toMatch(
+  expect(formatStatusOfOne(status, 'alive', asOf.time, false)).toMatch(
     /note .*\n +No message \(entrances only shown\): .*\n +Set "STARLING_ENTRANCES=notify"/,
   );
 });
