@@ -79,3 +79,26 @@ it('two occurrences of one finding stay apart, although the second begins when t
   expect(reconcile([], [peerWith([shop]), peerWith([shop, second])], restart)).toMatchObject([{ id: shop.id }]);
   expect(reconcile([{ ...shop, lastMs: second.lastMs }], peers, restart)).toEqual([]);
 });
+
+it('one peer cannot reword an incident against two, or shorten it against one', () => {
+  const reworded = { ...shop, outcome: 'removed', finding: { ...shop.finding, severity: 'warning' } } as const;
+  const peers = [peerWith([reworded]), peerWith([shop]), peerWith([shop])];
+  expect(reconcile([], peers, restart)).toEqual([{ ...shop, source: 'recorded' }]);
+  const long = { ...shop, lastMs: shop.startMs + hourMs };
+  expect(reconcile([], [peerWith([shop]), peerWith([long])], restart)).toMatchObject([{ outcome: 'unknown' }]);
+});
+
+it('one peer cannot withdraw an acknowledgement that two peers still have', () => {
+  const given = { by: 'kim', comment: '', time: new Date(shop.startMs + 10_000).toISOString() };
+  const withdrawn = { signedBy: 'bob', time: new Date(shop.startMs + 20_000).toISOString() };
+  const kept = { ...shop, acknowledgements: [given] } as LoggedIncident;
+  const ended = { ...shop, acknowledgements: [{ ...given, withdrawn }] } as LoggedIncident;
+  const withdrawalIn = (logs: LoggedIncident[]) =>
+    reconcile(
+      [],
+      logs.map((log) => peerWith([log])),
+      restart,
+    )[0]?.acknowledgements?.map((item) => item.withdrawn?.signedBy);
+  expect(withdrawalIn([ended, kept, kept])).toEqual([undefined]);
+  expect(withdrawalIn([kept, ended, ended])).toEqual(['bob']);
+});

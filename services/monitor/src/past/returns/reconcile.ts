@@ -23,6 +23,8 @@ type Claims = ReadonlyMap<number, LoggedIncident>;
 
 /** Two nodes notice a start or an end up to this far apart. */
 const noticeMs = 5_000;
+/** If the only two ends of an occurrence lie further apart, nobody can tell which peer is right. */
+const maxDisputeMs = 60_000;
 
 /** Returns the entries that the log lacks, and the corrected versions of the entries that the absence has falsified. */
 export function reconcile(
@@ -104,8 +106,24 @@ function agreedOn(claims: Claims): LoggedIncident {
   const ended = all.filter(({ outcome }) => outcome !== 'open' && outcome !== 'unknown');
   const deciding = [ended.length >= open.length ? ended : open, all].find(({ length }) => length > 0) ?? all;
   const startMs = medianOf(deciding.map((entry) => entry.startMs));
-  const { acknowledgements: _, ...first } = deciding[0] as LoggedIncident;
-  return { ...first, startMs, lastMs: medianOf(deciding.map((entry) => entry.lastMs)) };
+  const endsMs = deciding.map((entry) => entry.lastMs);
+  const { acknowledgements: _, ...typical } = mostTypicalOf(deciding);
+  const isDisputed =
+    deciding === ended && ended.length === 2 && Math.max(...endsMs) - Math.min(...endsMs) > maxDisputeMs;
+  return { ...typical, ...(isDisputed && { outcome: 'unknown' }), startMs, lastMs: medianOf(endsMs) };
+}
+
+/** Returns the entry that shares most with the other entries, so that one member cannot reword an incident. */
+function mostTypicalOf(entries: readonly LoggedIncident[]): LoggedIncident {
+  const factsOf = ({ outcome, finding, toldTitle }: LoggedIncident): unknown[] => [
+    outcome,
+    finding.severity,
+    finding.text,
+    toldTitle,
+  ];
+  const agreementOf = (entry: LoggedIncident): number =>
+    entries.flatMap((other) => factsOf(other).filter((fact, i) => fact === factsOf(entry)[i])).length;
+  return entries.reduce((best, entry) => (agreementOf(entry) > agreementOf(best) ? entry : best));
 }
 
 /**
@@ -118,16 +136,24 @@ function isConfirmed(told: LoggedIncident, claims: Claims, peers: readonly PeerL
   return !isContradicted && told.lastMs >= earliestMs;
 }
 
-/** An acknowledgement needs two peers, as an entry does. A single peer suffices if all other peers were away at that time. */
+/**
+ * An acknowledgement needs two peers, as an entry does, and so does its withdrawal. A single peer suffices if all other
+ * peers were away at that time.
+ */
 function confirmedAcknowledgementsOf(claims: Claims, peers: readonly PeerLog[]): Acknowledgement[] {
   const all = [...claims].flatMap(([peer, { acknowledgements = [] }]) =>
     acknowledgements.map((item) => ({ peer, item })),
   );
+  const isBelieved = (reports: typeof all, time: string): boolean => {
+    const tellers = new Set(reports.map(({ peer }) => peer));
+    return tellers.size >= 2 || !peers.some((peer, i) => !tellers.has(i) && peer.presentSinceMs <= Date.parse(time));
+  };
   return [...groupBy(all, ({ item }) => idOf(item)).values()].flatMap((alike) => {
-    const tellers = new Set(alike.map(({ peer }) => peer));
-    const { item } = alike.find((one) => one.item.withdrawn !== undefined) ?? alike[0];
-    const isContradicted = peers.some((peer, i) => !tellers.has(i) && peer.presentSinceMs <= Date.parse(item.time));
-    return tellers.size >= 2 || !isContradicted ? item : [];
+    const { withdrawn: _, ...given } = alike[0].item;
+    if (!isBelieved(alike, given.time)) return [];
+    const withdrawals = alike.filter(({ item }) => item.withdrawn !== undefined);
+    const withdrawn = withdrawals[0]?.item.withdrawn;
+    return withdrawn !== undefined && isBelieved(withdrawals, withdrawn.time) ? { ...given, withdrawn } : given;
   });
 }
 
