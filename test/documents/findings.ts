@@ -22,12 +22,13 @@ in Alertmanager routes (label \`cause\`). A rule of your own is a cause with the
   return page('Findings', [introduction, ...sections].join('\n\n'));
 }
 
-function entryOf(name: string, { phrases, meaning, advice, rule, isDiagnosis }: FindingKind): string {
+function entryOf(name: string, { phrases, meaning, details, advice, rule, isDiagnosis }: FindingKind): string {
   const facts = [
     meaning,
     `The headline says "${phrases[0]}".`,
     ...(rule === undefined ? [] : ['A [default rule](rules.md) of the same name reports it.']),
     ...(isDiagnosis ? ['It replaces the other findings about the same subject.'] : []),
   ];
-  return `### ${name}\n\n${facts.join(' ')}\n\n**What to do:** ${advice}`;
+  const list = details === undefined ? [] : [details.map((detail) => `- ${detail}`).join('\n')];
+  return [`### ${name}`, facts.join(' '), ...list, `**What to do:** ${advice}`].join('\n\n');
 }

@@ -8,13 +8,7 @@ import { anchorsOf, documents, filesIn, textOf } from './pages.js';
 
 const pages = documents.filter((document) => document.startsWith('docs/'));
 const taskPages = pages.filter((page) => /^docs\/(?:start|network|detect|alert|investigate|operate)\//.test(page));
-const unsplitPages = [
-  'docs/detect/entrances.md',
-  'docs/investigate/incidents.md',
-  'docs/operate/certificates.md',
-  'docs/operate/kubernetes.md',
-  'docs/operate/limits.md',
-];
+const unsplitPages = ['docs/operate/certificates.md', 'docs/operate/kubernetes.md', 'docs/operate/limits.md'];
 
 /** Counts the words of prose and of examples. The lines of tables and other punctuation are no words. */
 function countWords(markdown: string): number {

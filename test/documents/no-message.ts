@@ -33,7 +33,7 @@ ${table(
     ],
     [
       '"silenced until"',
-      'A [silence or a weekly window](../alert/stop-messages.md#silence-planned-work) covers the finding or its cause.',
+      'A [silence or a weekly window](../alert/silences.md) covers the finding or its cause.',
       '`starling silence list` names the silence. What is still wrong at its end is announced.',
     ],
     [
@@ -58,12 +58,12 @@ ${table(
     ],
     [
       'Another receiver got the message',
-      "The receiver's [route](../alert/notifications.md#choose-who-gets-which-incident) does not match the incident.",
+      "The receiver's [route](../alert/routes.md) does not match the incident.",
       '`starling notify test --dry-run` shows who gets what.',
     ],
     [
       'No receiver gets anything',
-      'No running node has a receiver, or [deliveries fail](../alert/notifications.md#when-notifications-fail).',
+      'No running node has a receiver, or [deliveries fail](../alert/delivery.md).',
       'Run `starling notify test`, and look for the findings `no-sender` and `notifications-failing`.',
     ],
   ],

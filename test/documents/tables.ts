@@ -287,7 +287,7 @@ Node and gateway also export the default metrics of prom-client: ${runtimeList()
 export function rulesPage(): string {
   return page(
     'Default rules',
-    `A node finds these problems on its machine. [Rules and the policy](../alert/rules.md) says how to change the rules. No node publishes the metrics \`starling.link.*\`: they name the values of single links, which only the [rules about links](../detect/resources.md#the-network) evaluate.
+    `A node finds these problems on its machine. [Rules and the policy](../alert/rules.md) says how to change the rules. No node publishes the metrics \`starling.link.*\`: they name the values of single links, which only the [rules about links](../detect/links.md) evaluate.
 
 ${conditionsTable()}`,
   );

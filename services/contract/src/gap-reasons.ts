@@ -104,13 +104,13 @@ const table = {
     class: 'obstacle',
     text: 'it counts its requests only in its access log',
     remedy:
-      'Set `STARLING_LOGS=true`, and let the node read the log. Messages then also quote error lines (docs/investigate/incidents.md).',
+      'Set `STARLING_LOGS=true`, and let the node read the log. Messages then also quote error lines (docs/investigate/logs.md).',
   },
   'pod-logs-off': {
     class: 'accepted',
     text: 'the logs of pods are not read',
     remedy:
-      'With `node.logs=true`, a message quotes up to three new error lines of the failing workload, which often name the cause. Every member and receiver can read these lines, without their values and addresses (docs/investigate/incidents.md).',
+      'With `node.logs=true`, a message quotes up to three new error lines of the failing workload, which often name the cause. Every member and receiver can read these lines, without their values and addresses (docs/investigate/logs.md).',
   },
   'no-access-log': {
     class: 'obstacle',
@@ -296,7 +296,7 @@ const table = {
     isClosedByCheck: true,
     text: 'the probe gets only a redirect, a login or a status 4xx',
     remedy:
-      'Choose a page that needs what visitors need, and that is safe to request every minute (docs/detect/entrances.md). If the site is meant only to redirect, add a check.',
+      'Choose a page that needs what visitors need, and that is safe to request every minute (docs/detect/site-probes.md). If the site is meant only to redirect, add a check.',
   },
 
   'site-other': {

@@ -16,7 +16,7 @@ export const expectationSettings = {
     'EXPECTATIONS',
     'true',
     readBoolean,
-    'Expects the ports, mounts, default route, DNS and link speeds that have worked on this machine to keep working, and notices systemd units in a restart loop (docs/detect/resources.md). Every member can read the ports and mount points.',
+    'Expects the ports, mounts, default route, DNS and link speeds that have worked on this machine to keep working, and notices systemd units in a restart loop (docs/detect/ports.md). Every member can read the ports and mount points.',
   ),
 } as const;
 

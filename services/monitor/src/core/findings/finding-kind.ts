@@ -74,6 +74,8 @@ export interface FindingKind extends Quiet, Ending {
   readonly phrases: Phrases;
   /** Explains this kind of finding to users, in one or two full sentences. Backticks mark code. */
   readonly meaning: string;
+  /** Further thresholds and exceptions, one rule in each item. Only docs/reference/findings.md shows them. */
+  readonly details?: readonly string[];
   /** What the operator should do about this kind of finding, in one or two full sentences. Backticks mark code. */
   readonly advice: string;
   /**

@@ -116,7 +116,7 @@ describe('the forms of a file', () => {
   });
 
   it('the example of the manual is valid, and raises no doubt', async () => {
-    for (const page of ['alert/rules', 'detect/services']) {
+    for (const page of ['alert/rules', 'detect/services', 'detect/dependencies']) {
       const manual = readFileSync(new URL(`../../../../../docs/${page}.md`, import.meta.url), 'utf8');
       const examples = [...manual.matchAll(/```yaml\n((?:#.*\n)*(?:rules|checks):[^`]*)```/g)];
       expect(examples.length).toBeGreaterThan(0);

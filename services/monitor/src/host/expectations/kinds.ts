@@ -19,6 +19,10 @@ export const expectationKinds: FindingKinds = {
     phrases: ['has a service that stopped listening', 'have services that stopped listening'],
     meaning:
       'A port that used to listen has been closed for 90 s, and systemd does not say that somebody stopped its unit. A program without a unit that was stopped on purpose looks the same, and so does a disabled unit after a reboot. Ports that the kernel assigns at random are never expected, and neither are UDP ports other than the standard ports of services such as DNS.',
+    details: [
+      "A port that listens at the node's first start is expected at once. The port of a new service is expected after an hour.",
+      'If the systemd unit of a new site fails, Starling does not wait for that hour.',
+    ],
     advice: 'Start the service, and read its log. If the port is gone on purpose, run `starling retire <node> <port>`.',
     rule: { metric: 'starling.port.closed', above: 0, critical: 0, text: 'port {port} {reason}' },
     says: statementOfClosedPort,
@@ -107,6 +111,9 @@ export const expectationKinds: FindingKinds = {
     phrases: ['has lost a mount', 'have lost mounts'],
     meaning:
       'A file system that used to be mounted is not mounted, so programs write to the disk below its mount point.',
+    details: [
+      "A mount that exists at the node's first start is expected at once. A later mount that `/etc/fstab` does not list is expected after a day.",
+    ],
     advice: 'Mount the file system. If the mount is gone on purpose, run `starling retire <node> <mount point>`.',
     rule: { metric: 'starling.mount.missing', above: 0, critical: 0, text: '{mountpoint} is no longer mounted' },
     says: statementOfLostMount,

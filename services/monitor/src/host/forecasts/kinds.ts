@@ -24,6 +24,7 @@ export const resourceKinds: FindingKinds = {
     phrases: ['will soon run out of a resource', 'will soon run out of a resource'],
     meaning:
       'The use of memory, a disk or a limit has grown steadily, and will reach 100 % soon at that rate. A notified forecast does not resolve above 95 %. Until 5 % of the memory is freed, it also stays while processes wait for memory, and above 85 % once the leak has taken a tenth of the swap space.',
+    details: ['A forecast needs a use that is already high, and that exceeds the peaks of the last 8 days.'],
     advice: 'Find what grows. Restart a service that leaks, delete or rotate files, or raise the limit.',
     rule: {
       metric: 'starling.time_left',

@@ -11,6 +11,16 @@ export const checkKinds: FindingKinds = {
     phrases: ['is down', 'are down'],
     meaning:
       'A check or an entrance fails from a majority of its probers, or on a node that probes its own service. Each prober has failed twice in a row.',
+    details: [
+      'Only the probers that are running have a vote.',
+      'A node that has lost all other nodes decides alone, provided that it still reaches a receiver on the internet. Otherwise the state of the check is unknown.',
+      'If a service has answered with server errors for at least a minute, one passing probe may have reached the only healthy replica. So the prober repeats the probe quickly, and the outage ends after five passes in a row.',
+      'A site that Starling has found by itself (an entrance) must fail for 70 s.',
+      'A new site sends no message until it has worked for about a minute, or for about two minutes on a host.',
+      'On a host, a site is also down if it begins to answer with a 4xx status other than 401, or with a redirect to HTTPS that the machine does not serve, and its real visitors stop getting successful answers at the same moment. The site must have had 20 successful requests a minute before.',
+      "The site of a container is also down if Docker stops publishing its port although the settings of its service are unchanged. That happens when the container's network becomes `internal`.",
+      'A site is down while its whole Kubernetes cluster is missing, unless a host outside the cluster still reaches the site. If only the probes of that outside host fail, you get a warning.',
+    ],
     advice: 'The finding names the phase that failed. `starling checks <name>` shows the result from each machine.',
   },
   'check-changed': {
@@ -19,6 +29,10 @@ export const checkKinds: FindingKinds = {
     phrases: ['answers differently', 'answer differently'],
     meaning:
       'An entrance fails in a way that its owner may have meant: it has a new status below 500 on a path that is no front page, it has announced a maintenance with status 503 and `Retry-After`, or its backend was removed.',
+    details: [
+      'If the backend was removed, Starling stops watching the site after 30 minutes.',
+      'A maintenance counts only if `Retry-After` is at least a minute. The failure becomes critical when the announced time has passed, or after an hour.',
+    ],
     advice:
       'If you have meant the change, do nothing, or remove the route that is left behind. Otherwise treat the finding as an outage.',
   },

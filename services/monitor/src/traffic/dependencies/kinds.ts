@@ -1,4 +1,4 @@
-/** The finding about a path between services that worked and now fails (docs/detect/resources.md). */
+/** The finding about a path between services that worked and now fails (docs/detect/dependencies.md). */
 import type { FindingKinds } from '../../core/findings/finding-kind.js';
 import { unprovenEndsOf } from './outcome.js';
 

@@ -16,7 +16,7 @@ export const choiceSettings = {
     'ENTRANCE_PATHS',
     null,
     readChoices,
-    'Gives sites of this machine another path or leaves them out, as in `shop.example=/healthz,old.example=off` (docs/detect/entrances.md).',
+    'Gives sites of this machine another path or leaves them out, as in `shop.example=/healthz,old.example=off` (docs/detect/site-probes.md).',
   ),
 } as const;
 
