@@ -137,7 +137,7 @@ node:
     resources:
       requests: { cpu: 5m, memory: 16Mi }
       limits: { memory: 96Mi }
-  # -- StatefulSet only. Number of nodes. null: managed outside Helm, for example with `kubectl scale` (docs/operate/kubernetes.md)
+  # -- StatefulSet only. Number of nodes. null: managed outside Helm, for example with `kubectl scale` (docs/operate/kubernetes-replicas.md)
   replicas: 3
   # -- Address on which nodes and web UI listen. Set `[::]` if the first address of a pod is IPv6, because probes use it; gossip then uses IPv6 only
   listenAddress: 0.0.0.0

@@ -13,7 +13,7 @@ const sections: Readonly<Record<GapReason['class'], readonly [title: string, int
 
 export function gapsPage(): string {
   const introduction =
-    '[`starling doctor`](../operate/troubleshooting.md#see-what-is-watched) names one of these reasons for each gap. It also lists findings, under their [cause](findings.md) or their [reason to send no message](no-message.md).';
+    '[`starling doctor`](../operate/doctor.md) names one of these reasons for each gap. It also lists findings, under their [cause](findings.md) or their [reason to send no message](no-message.md).';
   const parts = Object.entries(sections).flatMap(([name, [title, text]]) => {
     const rows = [...gapReasons]
       .filter(([, reason]) => reason.class === name)

@@ -8,7 +8,6 @@ import { anchorsOf, documents, filesIn, textOf } from './pages.js';
 
 const pages = documents.filter((document) => document.startsWith('docs/'));
 const taskPages = pages.filter((page) => /^docs\/(?:start|network|detect|alert|investigate|operate)\//.test(page));
-const unsplitPages = ['docs/operate/certificates.md', 'docs/operate/kubernetes.md', 'docs/operate/limits.md'];
 
 /** Counts the words of prose and of examples. The lines of tables and other punctuation are no words. */
 function countWords(markdown: string): number {
@@ -21,7 +20,7 @@ describe('the length of the manual', () => {
   });
 
   it('allows a page for a task at most 700 words', () => {
-    const tooLong = taskPages.filter((page) => countWords(textOf(page)) > 700 && !unsplitPages.includes(page));
+    const tooLong = taskPages.filter((page) => countWords(textOf(page)) > 700);
     expect(taskPages.length).toBeGreaterThan(20);
     expect(tooLong, 'Split the page. Do not compress its sentences').toEqual([]);
   });

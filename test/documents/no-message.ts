@@ -29,7 +29,7 @@ ${table(
     [
       'No finding',
       'The fault is too new, or nothing watches it.',
-      '[`starling doctor`](../operate/troubleshooting.md#see-what-is-watched) lists what is not watched. [Add a check](../detect/services.md) or [a rule](../alert/rules.md).',
+      '[`starling doctor`](../operate/doctor.md) lists what is not watched. [Add a check](../detect/services.md) or [a rule](../alert/rules.md).',
     ],
     [
       '"silenced until"',

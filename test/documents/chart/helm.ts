@@ -85,7 +85,7 @@ export function parseObjects(output: string): KubernetesObject[] {
 
 /** The `--set` options of the only command in the manual that contains this text. */
 export function documentedOptions(text: string): string[] {
-  const commands = ['start/kubernetes.md', 'operate/kubernetes.md']
+  const commands = ['start/kubernetes.md', 'operate/kubernetes-variants.md']
     .flatMap((page) => readFileSync(join(root, 'docs', page), 'utf8').split('\n'))
     .filter((line) => /^ {4,}helm (?:install|upgrade) /.test(line) && line.includes(text));
   if (commands.length !== 1) throw new Error(`expected one command, found ${commands.length}: ${text}`);
