@@ -60,7 +60,8 @@ async function runStage({ name, checks = {}, cluster, needsOwnCluster, needsLast
     for (const step of steps) await runStep(step, step.hasOwnNetwork ? networkNamespace() : [], node);
     return;
   }
-  if (!canHaveCluster) return tally.skip(name, 'STARLING_TEST_KUBECONFIG names no cluster (CONTRIBUTING.md)');
+  if (!canHaveCluster)
+    return tally.skip(name, 'STARLING_TEST_KUBECONFIG names no cluster (docs/develop/cluster-tests.md)');
   if (needsOwnCluster && isClusterGiven) return tally.skip(name, 'only STARLING_TEST_CLUSTER can make its cluster');
   try {
     const inCluster = openCluster(cluster, needsLastRelease ? lastRelease.commit : undefined);
