@@ -165,6 +165,7 @@ interface ListedFields {
     | 'queues.queuedAtMs'
     | 'receipts'
     | `receipts.${'heardAtMs' | 'isOpen' | 'isTaken' | 'isUpdate' | 'key' | 'note' | 'occurrence' | 'serial' | 'status'}`
+    | 'checksums'
     | 'takenAtMs';
   'a finding in notifications.json':
     | 'about'

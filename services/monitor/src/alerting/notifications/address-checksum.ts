@@ -5,8 +5,16 @@ import type { NamedAddress } from '../../core/feature/receiver-transport.js';
 import { receiptLimits } from '../common/receipts-record.js';
 
 /** An address is a secret, and every member reads the checksum. So the checksum has only 8 bits, which confirm no guess. */
-export function checksumOf({ href }: URL): number {
+function hashOf({ href }: URL): number {
   return createHash('sha256').update(href).digest().readUInt8(0);
+}
+
+/** Returns the checksum of a channel. The login is left out, because each sender may have its own login for one channel. */
+export function checksumOf(url: URL): number {
+  const channel = new URL(url);
+  channel.username = '';
+  channel.password = '';
+  return hashOf(channel);
 }
 
 /**
@@ -28,7 +36,10 @@ export function distinctChecksumsOf(urls: readonly URL[]): number[] {
   return checksums;
 }
 
-/** Lets the web UI point out senders whose receivers have the same name, but different addresses. */
+/**
+ * Lets the web UI point out senders whose receivers have the same name, but different addresses. The value covers the
+ * login, because the web UI compares it with the values of senders of release 0.9.0.
+ */
 export function checksumReadingOf({ name, url }: NamedAddress): Reading {
   return {
     metric: {
@@ -38,6 +49,6 @@ export function checksumReadingOf({ name, url }: NamedAddress): Reading {
       type: 'gauge',
       exponent: 0,
     },
-    value: checksumOf(url()),
+    value: hashOf(url()),
   };
 }

@@ -79,7 +79,7 @@ export function presentIdOf(sink: SinkIdentity, all: readonly SinkIdentity[]): s
 }
 
 /** Returns a name without the number that tells it from its namesakes on one sender. */
-function serverOf({ name }: Pick<Sink, 'name'>): string {
+export function serverOf({ name }: Pick<Sink, 'name'>): string {
   return name.replace(/ #\d+$/, '');
 }
 

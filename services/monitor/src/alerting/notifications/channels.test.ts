@@ -55,6 +55,34 @@ describe('two channels on one server', () => {
     expect(await pass(network, false)).toEqual([wholeStory, wholeStory]);
   });
 
+  it.each([1, 2])('get the open alert once if %i senders put a new channel in front', async (senders) => {
+    const network = await SenderNetwork.start(senders, first);
+    await pass(network, true);
+    await start(network, ...Array<string>(senders).fill(`${second},${first}`));
+    await pass(network, true);
+    expect(await pass(network, false)).toEqual([wholeStory, wholeStory]);
+  });
+
+  it('keep their queues if they change places while one channel fails', async () => {
+    const network = await SenderNetwork.start(1, `${first},${second}`);
+    network.receivers.other.fail();
+    await pass(network, true);
+    await start(network, `${second},${first}`);
+    network.receivers.other.recover();
+    await pass(network, true);
+    expect(await pass(network, false)).toEqual([wholeStory, wholeStory]);
+  });
+
+  it('get no repeat from a file without checksums, as 0.9.0 writes it', async () => {
+    const network = await SenderNetwork.start(1, `${first},${second}`);
+    await pass(network, true);
+    const file = JSON.parse(network.files.get('sender-0') ?? '') as object;
+    network.files.set('sender-0', JSON.stringify({ ...file, checksums: undefined, receipts: undefined }));
+    await start(network, `${first},${second}`);
+    await pass(network, true);
+    expect(await pass(network, false)).toEqual([wholeStory, wholeStory]);
+  });
+
   it.each([0, 1])('repeat and lose nothing if the senders are upgraded while channel %i fails', async (index) => {
     const network = await SenderNetwork.start(0);
     const publish = network.publish.bind(network);
@@ -72,6 +100,15 @@ describe('two channels on one server', () => {
     failing.recover();
     await pass(network, true);
     expect(await pass(network, false)).toEqual([wholeStory, wholeStory]);
+  });
+});
+
+describe('one channel', () => {
+  it('gets each message once from senders that have their own logins', async () => {
+    const addresses = ['a:one', 'b:two', ':tk_three'].map((login) => `ntfy:http://${login}@server/chat`);
+    const network = await start(await SenderNetwork.start(0), ...addresses);
+    await pass(network, true);
+    expect(await pass(network, false)).toEqual([wholeStory, []]);
   });
 });
 
@@ -115,7 +152,16 @@ describe('the checksum of an address', () => {
     expect(fitting.length).toBeGreaterThan(10);
   });
 
+  it('depends on the mailbox, and not on the login', () => {
+    const [ops, opsAgain, lab] = ['a:1@mail?to=ops@x.org', 'b:2@mail?to=ops@x.org', 'a:1@mail?to=lab@x.org'].map(
+      (address) => checksumsOf(`smtp://${address}`)[0],
+    );
+    expect(opsAgain).toBe(ops);
+    expect(lab).not.toBe(ops);
+  });
+
   it('differs for all channels of one sender', () => {
+    expect(new Set(checksumsOf('http://a:1@server/hook,http://b:2@server/hook')).size).toBe(2);
     expect(new Set(checksumsOf([secret, ...fitting.slice(0, 2)].join())).size).toBe(3);
   });
 });

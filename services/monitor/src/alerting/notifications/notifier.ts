@@ -102,8 +102,7 @@ export class Notifier {
     this.#takeStallMs = followStalls(options.scheduler.lostTime);
     this.#sendsFromMs = this.#nowMs + notificationTimes.startMs;
     this.#outlets = new Outlets(options, this.#counts, this.#nowMs);
-    this.#newOutlets =
-      stored.announced.length === 0 ? [] : this.#outlets.all.filter(({ sink }) => !(sink.name in stored.queues));
+    this.#newOutlets = stored.announced.length === 0 ? [] : this.#outlets.all.filter(({ isNew }) => isNew);
     network.onRecord(notificationsKind, (_node, told) => this.#counts.learn(told, this.#nowMs) && this.repeatRecords());
     network.onRecord(receiptsKind, (_node, record) => this.#outlets.learn(record));
     this.#publishState();

@@ -11,7 +11,7 @@ import { OwedEnds } from './owed-ends.js';
 import { lacksAlert, receiptKeysOf, Receipts } from './receipts.js';
 import { type Addressee, addresseesOf, isFor } from './recipients.js';
 import type { SenderView } from './sender-view.js';
-import { maxStoredProblems, type StoredState } from './stored-state.js';
+import { maxStoredProblems, storedNamesOf, type StoredState } from './stored-state.js';
 import { addedKeyOf, keyOf, leftOutKeyOf, type ToldCounts } from './told-counts.js';
 
 export interface Outlet {
@@ -19,6 +19,8 @@ export interface Outlet {
   readonly queue: DeliveryQueue;
   readonly debts: Debts;
   readonly line: Line | undefined;
+  /** True if the previous run has stored no queue for the destination. */
+  readonly isNew: boolean;
   failures: number;
   /** When the destination last took a message from this node; 0 if that is unknown. */
   takenAtMs: number;
@@ -55,8 +57,12 @@ export class Outlets {
     this.receipts.learn(stored.receipts ?? []);
     // One notification in several queues must be one object, so that its first delivery finds it in the other queues.
     const restored = new Map<string, Announcement>();
-    this.all = sinks.map((sink) => {
-      const items = (stored.queues[sink.name] ?? []).map(({ isUndelivered = false, ...item }) => {
+    const storedNames = storedNamesOf(sinks, stored);
+    this.all = sinks.map((sink, i) => {
+      const name = storedNames[i];
+      const storedItems = name === undefined ? undefined : stored.queues[name];
+      const takenAtMs = name === undefined ? 0 : (stored.takenAtMs?.[name] ?? 0);
+      const items = (storedItems ?? []).map(({ isUndelivered = false, ...item }) => {
         const text = JSON.stringify(item.announcement);
         const announcement = restored.get(text) ?? item.announcement;
         restored.set(text, announcement);
@@ -72,7 +78,7 @@ export class Outlets {
         else debts.resume(item.announcement);
         if (item.announcement.status === 'ended') this.owedEnds.add(item.announcement);
       }
-      return { sink, queue, debts, line: lines?.get(sink), failures: 0, takenAtMs: stored.takenAtMs?.[sink.name] ?? 0 };
+      return { sink, queue, debts, line: lines?.get(sink), isNew: storedItems === undefined, failures: 0, takenAtMs };
     });
   }
 

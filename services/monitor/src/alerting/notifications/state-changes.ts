@@ -38,6 +38,7 @@ export class StateChanges {
       queues,
       receipts: outlets.receipts.newest,
       takenAtMs: Object.fromEntries(outlets.all.map(({ sink, takenAtMs }) => [sink.name, takenAtMs])),
+      checksums: Object.fromEntries(outlets.all.map(({ sink }) => [sink.name, sink.checksum ?? 0])),
     };
   }
 }

@@ -6,6 +6,7 @@ import { type Finding, raisesAlert } from '@starling/contract';
 import { isHarm } from '../../core/findings/finding-kinds.js';
 import { type StateDeclaration, stored } from '@starling/telemetry/feature/state';
 import type { Receipt } from '../common/receipts-record.js';
+import { serverOf, type SinkIdentity } from './addresses.js';
 import type { QueuedItem } from './delivery-queue.js';
 import { type CountsByKey, keyOf } from './told-counts.js';
 import type { KnownProblem } from './problem-news.js';
@@ -19,6 +20,8 @@ export interface StoredState {
   readonly receipts?: readonly Receipt[];
   /** When each destination last took a message from this node, by the name of the destination. */
   readonly takenAtMs?: Readonly<Record<string, number>>;
+  /** The checksum of each destination's address, by the name of the destination. Absent in the files up to 0.9.0. */
+  readonly checksums?: Readonly<Record<string, number>>;
 }
 
 export interface StoredItem extends QueuedItem {
@@ -59,12 +62,24 @@ export const notificationState: StateDeclaration<StoredState> = {
       announced: stored.list(stored.object({ finding }, { incidentId: stored.text, end })),
       queues: stored.map(stored.list(stored.object({ announcement: stored.object({ finding, counts }) }))),
     },
-    { receipts: stored.list(receipt), takenAtMs: stored.map(stored.time) },
+    { receipts: stored.list(receipt), takenAtMs: stored.map(stored.time), checksums: stored.map(stored.integer) },
   ),
 };
 export const emptyState: StoredState = { counts: {}, announced: [], queues: {} };
 /** Maximum number of problems in each list of the saved notification state, so that the file stays small. */
 export const maxStoredProblems = 2_000;
+
+/**
+ * Returns the name that each destination has in the file. The names of the channels on one server follow their order, so
+ * the checksum decides first. An unknown address counts as a correction of the address that had its name, unless that
+ * address is still in use. The result is then undefined.
+ */
+export function storedNamesOf(sinks: readonly SinkIdentity[], { checksums = {} }: StoredState): (string | undefined)[] {
+  const known = sinks.map((sink) =>
+    Object.keys(checksums).find((name) => serverOf({ name }) === serverOf(sink) && checksums[name] === sink.checksum),
+  );
+  return sinks.map(({ name }, i) => known[i] ?? (known.includes(name) ? undefined : name));
+}
 
 /**
  * Replaces a damaged file. People may know every incident that was open, so each of them gets its end. The result has no
