@@ -108,6 +108,18 @@ describe('an authority', () => {
     });
   });
 
+  it('is named as soon as a node certificate is overdue whose successor would outlast it, which Vault refuses', () => {
+    for (const daysLeft of [8, 20, 29]) {
+      const intermediate = [daysLeft - 365, daysLeft] as const;
+      expect(judge([-22, 8], [intermediate[0], daysLeft + 0.5], 'cert-manager')).toBeNull();
+      expect(judge([-23, 7], intermediate, 'cert-manager')).toMatchObject({
+        authority: expect.stringContaining('CN=issuing'),
+        authorityEnd: new Date(daysLeft * dayMs).toISOString(),
+      });
+    }
+    expect(judge([-23, 7], [-334, 31], 'cert-manager')).not.toHaveProperty('authority');
+  });
+
   it('yields to the root if both end together', () => {
     expect(judge([-1, 300], [-3_600, 50], null, [-3_600, 50])).toMatchObject({
       authority: 'the root certificate "CN=root"',

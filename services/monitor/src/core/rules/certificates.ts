@@ -72,13 +72,18 @@ function lastingPeriodOf({ notBeforeMs, notAfterMs, lastsUntilMs = notAfterMs }:
 
 /**
  * Returns the authorities whose end threatens the node. An authority that outlasts the node certificate may have been renewed
- * unseen, so it counts only if it has issued that certificate after its successor was due.
+ * unseen, so it counts only if it has issued that certificate after its successor was due. It also counts if the node
+ * certificate is overdue and a new certificate would outlast the authority, since an issuer such as Vault then refuses.
  */
 function threateningAuthoritiesOf(certificate: OwnCertificate, renewedBy: string | null, now: Now): RatedAuthority[] {
   const chain = lastingPeriodOf(certificate);
+  const chainRatio = remainingRatioOf(chain, now);
+  const renewedUntilMs = now.wallMs + chain.notAfterMs - chain.notBeforeMs;
   return (certificate.authorities ?? []).flatMap((authority): RatedAuthority | [] => {
     const endsChain = authority.notAfterMs <= chain.notAfterMs;
     if (endsChain && renewedBy === null) return { ...authority, endsChain, ratio: remainingRatioOf(authority, now) };
+    if (!endsChain && chainRatio < warningRatio && authority.notAfterMs < renewedUntilMs)
+      return { ...authority, endsChain, ratio: chainRatio };
     const leadMs = renewalLeadMsOf(authority);
     if (!endsChain && chain.notBeforeMs < authority.notAfterMs - leadMs) return [];
     const ratio = (warningRatio * (authority.notAfterMs - now.wallMs)) / (warnedShareOfLead * leadMs);
