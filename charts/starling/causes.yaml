@@ -31,7 +31,7 @@ source-failed:
   advice: The finding names the source and the reason. Repair the source, or remove it from the settings.
 certificate-expiring:
   alert: StarlingCertificateExpiring
-  advice: Look for renewal errors in the log of the node. On a host, renew the certificate with a new invitation, or run `starling replace-root` if the finding names the root. After the renewal of an intermediate, a pod gets it within a day, or at once if you delete the pod.
+  advice: Look for renewal errors in the log of the node. On a host, renew the certificate with a new invitation, or run `starling replace-root` if the finding names the root. After the renewal of an intermediate, a pod that requests its own certificate gets it within a day. To get it at once, delete the pod, or run `cmctl renew` for the Certificate of a shared Secret.
 restart-blocked:
   alert: StarlingRestartBlocked
   advice: Repair the file that the finding names, and do not restart the node before. It reads its files every 30 s.

@@ -321,7 +321,7 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Look for renewal errors in the log of the node. On a host, renew the certificate with a new invitation, or run `starling replace-root` if the finding names the root. After the renewal of an intermediate, a pod gets it within a day, or at once if you delete the pod.
+          description: Look for renewal errors in the log of the node. On a host, renew the certificate with a new invitation, or run `starling replace-root` if the finding names the root. After the renewal of an intermediate, a pod that requests its own certificate gets it within a day. To get it at once, delete the pod, or run `cmctl renew` for the Certificate of a shared Secret.
       - alert: StarlingRestartBlocked
         expr: |-
           max by (node, k8s_cluster_name, cause, problem, severity, summary, incident, role, workload_namespace, workload) (

@@ -30,7 +30,7 @@ export const conditionKinds: FindingKinds = {
     meaning:
       'The certificate of a node, or an authority above it that nothing renews, expires soon. The other nodes will then reject the node. An authority is one finding for all its nodes.',
     advice:
-      'Look for renewal errors in the log of the node. On a host, renew the certificate with a new invitation, or run `starling replace-root` if the finding names the root. After the renewal of an intermediate, a pod gets it within a day, or at once if you delete the pod.',
+      'Look for renewal errors in the log of the node. On a host, renew the certificate with a new invitation, or run `starling replace-root` if the finding names the root. After the renewal of an intermediate, a pod that requests its own certificate gets it within a day. To get it at once, delete the pod, or run `cmctl renew` for the Certificate of a shared Secret.',
     rule: {
       metric: 'starling.certificate.remaining_ratio',
       below: 0.25,
