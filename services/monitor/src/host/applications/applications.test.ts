@@ -257,6 +257,16 @@ it('a counter that is absent for a moment is unknown meanwhile, and then continu
   expect(totals).toEqual([undefined, 150, undefined, 450]);
 });
 
+it('a counter that its program has deleted gets no rate of zero, and ends', async () => {
+  pages = { a: 'commits_total 10\n' };
+  await rounds([target('a')], 2);
+  pages = { a: 'database_up 0\n' };
+  await rounds([target('a')], 25);
+  expect(values()['commits_total{service="shop/web"}']).toBeUndefined();
+  await rounds([target('a')], 20);
+  expect(Object.keys(values())).toEqual(['database_up{service="shop/web"}']);
+});
+
 it('a counter for which several workers answer in turn is unknown, and a gap', async () => {
   for (let round = 0; round < 10; round++) {
     pages = { a: `views_total ${2e5 + 40 * round + 900 * (round % 2)}\n` };

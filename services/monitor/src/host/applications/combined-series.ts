@@ -10,6 +10,8 @@ export interface Sample {
   readonly value: number;
   /** The time since the previous total of the counter. */
   readonly spanMs?: number;
+  /** True for a counter that has left the page although its program has not restarted. */
+  readonly hasVanished?: true;
 }
 
 export interface ReplicaSample extends Sample {
@@ -40,6 +42,8 @@ export class ReplicaSeries {
   metric: MetricDefinition;
   /** The name of the container or pod that has the number. Empty if no replica has the series at present. */
   replica = '';
+  /** True from a counter's vanishing until its next total. Such a counter is absent, and not at rest. */
+  hasVanished = false;
   /** Null for a gauge. */
   readonly #total: RisingTotal | null;
   #gauge: number | undefined;
@@ -66,7 +70,8 @@ export class ReplicaSeries {
   add(samples: readonly Sample[], { failing, atMs }: Round): void {
     this.#gauge = samples[0]?.value;
     this.#awaitingZero ??= new Set(samples.some(({ value }) => value > 0) ? ['rules', 'recorder'] : []);
-    this.#total?.add(samples, !failing.has(this.replica), atMs);
+    if (samples.length > 0) this.hasVanished = samples.every(({ hasVanished }) => hasVanished);
+    this.#total?.add(samples, !failing.has(this.replica) && !this.hasVanished, atMs);
     const value = (this.#total === null ? this.#gauge : this.#total.valueAt(Infinity)) ?? Number.NaN;
     const exponent = chooseExponent(value, this.metric.exponent);
     if (exponent !== this.metric.exponent) this.metric = { ...this.metric, exponent };
@@ -129,9 +134,10 @@ export function combineSamples(
   const added = [...byId].flatMap(([id, [first]]) =>
     first === undefined || presentIds.has(id) ? [] : new CombinedSeries(first.metric, round.atMs),
   );
+  const heldMsOf = ({ metric, replicas }: CombinedSeries): number =>
+    metric.type === 'counter' && !replicas.every(({ hasVanished }) => hasVanished) ? counterHeldMs : heldMs;
   const absent = known.filter(
-    ({ metric, seenAtMs }) =>
-      !byId.has(metricId(metric)) && round.atMs - seenAtMs < (metric.type === 'counter' ? counterHeldMs : heldMs),
+    (series) => !byId.has(metricId(series.metric)) && round.atMs - series.seenAtMs < heldMsOf(series),
   );
   const offered = inTurns([...present, ...added], ({ metric }) => metric.name);
   const series = [...offered, ...absent.sort((a, b) => b.seenAtMs - a.seenAtMs)].slice(0, room);

@@ -81,7 +81,7 @@ export class ReplicaCounters {
     for (const [key, { metric, readAtMs }] of this.#counters) {
       if (totals.has(key)) continue;
       if (mayHaveRestarted || this.#counters.size > maxCounters) this.#counters.delete(key);
-      else if (nowMs - readAtMs < heldMs) unknown.push({ metric, value: Number.NaN });
+      else if (nowMs - readAtMs < heldMs) unknown.push({ metric, value: Number.NaN, hasVanished: true });
     }
     return unknown;
   }
