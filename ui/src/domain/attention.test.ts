@@ -200,8 +200,8 @@ describe('rejected records', () => {
       ),
     ];
     const items = itemsIn(after(first, nowMs, Object.fromEntries(reasons.map((reason) => [reason, 20]))));
-    // Superseded, departed and revoked records are normal.
-    expect(items.length).toBe(reasons.length - 3);
+    // Superseded, departed and revoked records are normal, and a program over its budget has a finding of its own.
+    expect(items.length).toBe(reasons.length - 4);
     for (const { key, text } of items) {
       const [, name = ''] = key.split(':');
       expect(text).toMatch(/: [a-z].{20}/);
