@@ -83,6 +83,14 @@ describe.skipIf(browserSkipReason !== '')(`A person asks${browserSkipReason}`, (
     await page.locator('[data-title="Memory of services"]', { hasText: /photos\/server\s*54\d MiB/ }).waitFor();
   });
 
+  it('when a rule would have fired, up to the present although the live chart is some minutes old', async () => {
+    const page = await open(host, '?page=metrics&metric=starling.service.memory.usage&range=24h');
+    await button(page, 'Alert me…').waitFor();
+    await page.evaluate('{ const { now } = Date; Date.now = () => now() + 600_000; }');
+    const [preview] = await Promise.all([page.waitForRequest(/points=1500/), button(page, 'Alert me…').click()]);
+    expect(new URL(preview.url()).searchParams.get('to')).toBe('0s');
+  });
+
   it('how fast a site was this week, and how much of each month it was up', async () => {
     const page = await open(host);
     await click(page.getByTestId('services').getByRole('link', { name: 'shop.example' }), button(page, '7 d'));

@@ -37,7 +37,8 @@ import FieldProblem from '../FieldProblem.vue';
 import RuleRemovalDialog from '../policy/RuleRemovalDialog.vue';
 import CommandSteps from '../settings/CommandSteps.vue';
 
-const props = defineProps<{ question: AlertQuestion; response: SeriesResponse; period: Period }>();
+/** `isLive`: the chart ends at the present, so the preview does too, however old the chart's last answer is. */
+const props = defineProps<{ question: AlertQuestion; response: SeriesResponse; period: Period; isLive: boolean }>();
 const draft = defineModel<AlertDraft | null>('draft', { default: null });
 const emit = defineEmits<{ preview: [preview: AlertPreview | null]; close: [] }>();
 const page = usePage();
@@ -136,10 +137,7 @@ const remarks = computed(() => {
 async function ask(changes: Readonly<Record<string, string>>): Promise<SeriesResponse> {
   const { metric, filter, node } = props.question;
   const ago = (atMs: number): string => `${Math.max(0, Math.round((pageTimeMs() - atMs) / 1_000))}s`;
-  const { from, stepSeconds, lines } = props.response;
-  const shownUntilMs = Date.parse(from) + 1_000 * stepSeconds * (lines[0]?.values.length ?? 0);
-  // The last step of a live chart has not ended, so its preview ends at the present too.
-  const range = { from: ago(props.period.fromMs), to: ago(Math.max(props.period.toMs, shownUntilMs)) };
+  const range = { from: ago(props.period.fromMs), to: props.isLive ? '0s' : ago(props.period.toMs) };
   const fields = { metric, ...(filter && { filter }), ...(node && { node }), ...range, ...changes };
   const answer = await request<SeriesResponse>(urlOf('/v1/series/values', page.from, fields));
   const offsetMinutes = Math.round((pageTimeMs() - Date.parse(answer.asOf.time)) / 60_000);

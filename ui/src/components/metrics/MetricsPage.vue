@@ -126,6 +126,7 @@ onMounted(() => scrollTo(0, 0));
             :question="asked"
             :response="response"
             :period="period"
+            :is-live="timeWindow.endMs === null"
             @preview="preview = $event"
             @close="wantsAlert = false"
           />
