@@ -261,7 +261,7 @@ describe.skipIf(browserSkipReason !== '')(`the page, by port-forward${browserSki
       const row = (name: string) => page.locator(`[data-testid=node-row][data-node-name=${name}][data-state=alive]`);
       for (const name of podNames(nodes)) await row(name).waitFor();
       await row(`${release}-3`).getByRole('link').click();
-      // The whole panel is compared, so that a failure shows the result of each check.
+      // The text is compared, so that a failure shows the badge's reason.
       const panel = page.locator('details', { has: page.getByTestId('verified-badge') });
       const readPanel = async () => (await panel.allTextContents()).join() || `no panel at ${page.url()}`;
       await expect.poll(readPanel, { timeout: 90_000, interval: 1_000 }).toMatch(/^Verified name/);
