@@ -55,7 +55,7 @@ const metrics = computed(() =>
       <li v-for="{ name, title, address, labels, machines } in metrics.slice(0, maxMetrics)" :key="name">
         <span class="what"
           ><MetricLink data-match :address="address">{{ title }}</MetricLink>
-          <span class="secondary">{{ labels }}</span></span
+          <span class="secondary">&nbsp;{{ labels }}</span></span
         >
         <span class="secondary">{{ machines }}</span>
       </li>
