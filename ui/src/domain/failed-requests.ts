@@ -31,5 +31,5 @@ export function describeFailures(failures: readonly FailedRequest[], nowMs: numb
   const newestFirst = failures.toSorted((a, b) => b.answeredAtMs - a.answeredAtMs);
   const ages = new Map(newestFirst.map(({ url, answeredAtMs }) => [partOf(url), Math.max(0, nowMs - answeredAtMs)]));
   const named = [...ages].map(([part, ageMs]) => `${part} (${formatSpan(ageMs / 1_000)} old)`).sort();
-  return failures[0] === undefined ? null : `Not up to date: ${listOf(named)}. ${failures[0].reason}`;
+  return failures[0] === undefined ? null : `Not up to date: ${listOf(named, named.length)}. ${failures[0].reason}`;
 }
