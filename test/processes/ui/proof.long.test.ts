@@ -5,7 +5,15 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { HistoryResponse, MetricResponse, NodeResponse, SeriesResponse, TrustResponse } from '@starling/contract';
+import {
+  type HistoryResponse,
+  type MetricResponse,
+  type NodeResponse,
+  paths,
+  type RecordResponse,
+  type SeriesResponse,
+  type TrustResponse,
+} from '@starling/contract';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
@@ -58,6 +66,22 @@ async function watchForForgery(page: Page, selector: string, forgery: string): P
 }
 
 const alterStreamedMemory: ProxyFaults['alterMessage'] = ({ records }) => void records.values[memory]?.fill(forged);
+
+/** Changes a value at any depth of `body`. */
+function replaceWithin(body: object, replace: (key: string, value: unknown) => unknown): void {
+  Object.assign(body, JSON.parse(JSON.stringify(body), replace));
+}
+
+const forgeName = (_key: string, value: unknown): unknown => (value === 'web' ? 'prod-db' : value);
+const forgeRoundTrip = (key: string, value: unknown): unknown => (key === 'roundTripSeconds' ? 0.777 : value);
+
+function flipBit(record: RecordResponse): void {
+  for (const bundle of record.bundles) {
+    const bytes = Buffer.from(bundle.bytes, 'base64');
+    bytes.writeUInt8(bytes.readUInt8(bytes.length - 1) ^ 1, bytes.length - 1);
+    bundle.bytes = bytes.toString('base64');
+  }
+}
 
 describe.skipIf(browserSkipReason !== '')(`The proof and the age of what the page shows${browserSkipReason}`, () => {
   beforeAll(async () => {
@@ -176,6 +200,61 @@ describe.skipIf(browserSkipReason !== '')(`The proof and the age of what the pag
     expect(await textOf(page, 'verified-badge')).toContain('leads to no trusted root');
   });
 
+  it('refuses a record with a flipped bit, and the genuine record of another member', async () => {
+    const ofHub = await nodes.hub.get<RecordResponse>(paths.record(await nodes.hub.id()));
+    let alterRecord = flipBit;
+    const { page } = await open('?node=web', {
+      alterAnswer: (path, body: RecordResponse) => void (path.endsWith('/record') && alterRecord(body)),
+    });
+    await waitForVerdict(page, 'refused');
+    expect(await textOf(page, 'verified-badge')).toContain('This node did not sign record');
+    alterRecord = (record) => void Object.assign(record, ofHub);
+    await page.getByTestId('verified-badge').click();
+    await page.getByRole('button', { name: 'Verify again' }).click();
+    await page.getByTestId('verified-badge').getByText('A record belongs to another node.').waitFor();
+  });
+
+  it('stops verifying while an old record is repeated, and verifies no altered answer about the past', async () => {
+    let first: RecordResponse | undefined;
+    const { page } = await open('?node=web', {
+      alterAnswer: (path, body: RecordResponse) => {
+        if (path.endsWith('/record')) Object.assign(body, (first ??= body));
+        if (path === paths.nodes) replaceWithin(body, forgeName);
+      },
+    });
+    await page.getByTestId('verified-badge').getByText('The signed records are older than the values shown.').waitFor();
+    await page.goto(`${page.url()}&at=${new Date(Date.now() - 5_000).toISOString()}`);
+    await page.getByTestId('verified-badge').getByText('Past records cannot be verified.').waitFor();
+    expect(await textOf(page, 'verified-badge')).toMatch(/^Not verified/);
+  });
+
+  it('takes no name from the routes that no signature covers, and says that it does not check them', async () => {
+    const compared = /^\/v1\/(?:trust|series\/values|metrics\/.*|nodes\/\w+(?:\/record|\/history)?)$/;
+    const altered = new Set<string>();
+    const waitUntilAltered = (...routes: string[]): Promise<void> =>
+      expect.poll(() => routes.filter((route) => !altered.has(`/v1/${route}`)), poll).toEqual([]);
+    const { page } = await open(inGraph, {
+      alterMessage: (message) => replaceWithin(message, forgeRoundTrip),
+      alterAnswer: (path, body: object) => {
+        if (compared.test(path)) return;
+        for (const forge of [forgeName, forgeRoundTrip]) replaceWithin(body, forge);
+        altered.add(path);
+      },
+    });
+    const seenForgery = await watchForForgery(page, 'h1, h2, [data-machine]', 'prod-db');
+    await choose(page, 'web');
+    await waitUntilAltered('connections', 'network', 'trace');
+    await page.getByTestId('proof').getByText('process replies in 777 ms').first().waitFor();
+    await waitForVerdict(page, 'verified');
+    await page.getByTestId('verified-badge').click();
+    await page.getByText('No signature covers its state, the ages, the lines and the arrows.').waitFor();
+    await page.getByRole('link', { name: 'Its page' }).click();
+    await waitUntilAltered('changes', 'expectations', 'graph', 'incidents', 'silences');
+    await page.getByTestId('node-panel').locator('[data-verdict=verified]').click();
+    await page.getByText('the problems, the services and the connection. This browser does not check them.').waitFor();
+    expect(await seenForgery()).toBeUndefined();
+  });
+
   it('says that nothing reports while the gateway is frozen or away, and does not blame the node for it', async () => {
     const { page, proxy } = await open('');
     await page.getByText('3 of 3 report').waitFor();
@@ -210,6 +289,17 @@ describe.skipIf(browserSkipReason !== '')(`The proof and the age of what the pag
     expect([await page.getByTestId('arrivals').count(), await textOf(page, 'live-state')]).toEqual([0, 'partly old']);
     proxy.faults.failing = undefined;
     await page.locator('[data-testid=live-state][data-state=live]').waitFor();
+  });
+
+  it('names the old parts of the page of a member while its requests fail', async () => {
+    const { page, proxy } = await open('?node=web');
+    await waitForVerdict(page, 'verified');
+    await page.locator('[data-title=Memory]').waitFor();
+    proxy.faults.failing = /^\/v1\/(?:expectations|graph|nodes\/\w+(?:\/history)?)$/;
+    await expect
+      .poll(() => textOf(page, 'outdated'), poll)
+      .toMatch(/^Not up to date: charts \(.* old\), dependencies \(.*details of machines \(.*expectations \(/);
+    expect(await textOf(page, 'live-state')).toBe('partly old');
   });
 
   it('a paused graph shows the age of its values, and drops a member whose certificate is revoked', async () => {
