@@ -44,6 +44,8 @@ it.for(['before', 'after'])(
     const { start } = await openNetwork(context);
     const [chat] = await serveTwoChannels(context.onTestFinished);
     const host = await start('db-1', []);
+    // A node without any peer calls no other node missing, and so could not forget the lost sender.
+    await start('db-2', [host.address]);
     const lost = await start('web-1', [host.address], chat.address);
     const queueFinding = async () => (await findingsOf(host)).find(({ cause }) => cause === 'queue-full');
     fillQueues(host, { orders: 5 });
@@ -51,7 +53,7 @@ it.for(['before', 'after'])(
     await lost.kill();
     fillQueues(host, { orders: 0 });
     await expect.poll(queueFinding, { ...poll, timeout: 200_000 }).toBeUndefined();
-    await expect.poll(() => get(host, '/v1/self'), poll).toMatchObject({ counts: { alive: 1 } });
+    await expect.poll(() => get(host, '/v1/self'), poll).toMatchObject({ counts: { alive: 2, failed: 1 } });
     if (order === 'before') await start('web-4', [host.address], chat.address);
     await starling(host, 'forget', 'web-1');
     if (order === 'after') await start('web-4', [host.address], chat.address);

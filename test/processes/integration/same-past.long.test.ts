@@ -61,7 +61,7 @@ it('a node that has crashed during an outage takes what it has missed from its p
   await new Promise<void>((resolve) => shop.listen(0, '127.0.0.1', resolve));
   onTestFinished(() => shop.close().closeAllConnections());
   const url = `http://127.0.0.1:${(shop.address() as AddressInfo).port}`;
-  const { network, first, witness, pass, expectNear } = await startNodes(context, ['a', 'b', 'c', 'd'], {
+  const { network, nodes, first, witness, pass, expectNear } = await startNodes(context, ['a', 'b', 'c', 'd'], {
     checks: { shop: { url, every: '3s', timeout: '2s', slow: false, unreliable: false } },
   });
   const post = (path: string) => fetch(`http://127.0.0.1:${witness.program.apiPort}${path}`, { method: 'POST' });
@@ -82,7 +82,9 @@ it('a node that has crashed during an outage takes what it has missed from its p
   expect((await post(`/v1/incidents/${id}/notes?text=Unlocked`)).ok).toBe(true);
   await pass(5);
   status = 200;
-  await expect.poll(() => incidentsOf(witness, 'check-down'), poll).toMatchObject([{ outcome: 'resolved' }]);
+  // A node that nobody reads evaluates only every ten seconds. All peers are read, so that they date the end alike.
+  const outagesOfPeers = () => Promise.all(nodes.slice(1).map((peer) => incidentsOf(peer, 'check-down')));
+  await expect.poll(outagesOfPeers, poll).toMatchObject(nodes.slice(1).map(() => [{ outcome: 'resolved' }]));
   const [seen] = (await incidentsOf(witness, 'check-down')) as [IncidentInfo];
   await pass(20);
   const healthyAt = new Date().toISOString();
