@@ -231,10 +231,10 @@ export class ViewUpdater {
     if (value === null) {
       this.unreadable[kind.name] = (this.unreadable[kind.name] ?? 0) + 1;
       // If a node's alerts cannot be decoded, clear them. The tracker then treats them as unknown.
-      if (kind === conditionsKind) node.conditions = [];
+      if (kind.number === conditionsKind.number) node.conditions = [];
       return;
     }
-    if (kind === conditionsKind) node.conditions = value as readonly Condition[];
+    if (kind.number === conditionsKind.number) node.conditions = value as readonly Condition[];
     if (kind.showsFault?.(value, previous) === true) this.#table.notifyChanged(node.id, 'state');
     for (const { listener } of listeners) listener(node.id, value);
   }
