@@ -109,7 +109,7 @@ it('has one item for a shared cause, critical ones first, with its nodes, its st
       key: 'io-pressure',
       severity: 'warning',
       title: '3 machines wait for their disks',
-      text: 'such as node-5: Waits for disks 60 % of the time',
+      text: 'for example, node-5: Waits for disks 60 % of the time',
       traits: ['zone b'],
       since: '2026-11-24T11:00:00.000Z',
       nodes: [5, 6, 7].map((number) => ({ id: idOf(number), name: `node-${number}` })),

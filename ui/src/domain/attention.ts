@@ -138,7 +138,7 @@ function wordsOf(
   if (type === 'cause' && others.some(({ name }) => name !== first.name))
     return {
       title: titleOf(findings, memberNoun),
-      text: first.text === first.cause ? '' : `such as ${describeFinding(first)}`,
+      text: first.text === first.cause ? '' : `for example, ${describeFinding(first)}`,
     };
   const more = others.length === 0 ? '' : `, and ${formatCount(others.length)} more like it`;
   const hasTitle = [first.statement, first.title, first.harm, first.leads].some((part) => part !== undefined);
