@@ -38,3 +38,15 @@ it.each([
   expect(recorder.measure([{ metric, ...reading }], 150_000, true).map(({ value }) => value)).toEqual(rates);
   expect(recorder.measure([{ metric, value: reading.value + 600 }], 165_000, true)).toMatchObject([{ value: 40 }]);
 });
+
+it('a rate lacks events if its source was interrupted while the total was unknown', () => {
+  const recorder = new SeriesRecorder();
+  const metric = { name: 'orders_total', attributes: {}, unit: '1', type: 'counter' } as const;
+  const isMarkedAt = (second: number, value: number | undefined, isInterrupted: boolean = false): boolean => {
+    recorder.measure([{ metric, value, isInterrupted, source: 'app web' }], 1_000 * second, true);
+    return recorder.gaps.interruptedSources.has('app web');
+  };
+  isMarkedAt(0, 300);
+  expect([isMarkedAt(30, undefined, true), isMarkedAt(45, 750), isMarkedAt(60, 1_200)]).toEqual([true, true, false]);
+  expect([isMarkedAt(75, undefined), isMarkedAt(90, 2_100)]).toEqual([false, false]);
+});

@@ -28,6 +28,8 @@ interface Tracked extends Writable<RecordedValue> {
   readAtMs: number;
   /** The time of the last complete measurement that lacked the series; null if the series has had a value since. */
   absentAtMs: number | null;
+  /** True if the source was interrupted while the total was unknown. The next rate covers that time, and so lacks events. */
+  hasOpenInterruption: boolean;
 }
 
 /** The recorder forgets a series that has had no reading for this time. */
@@ -55,9 +57,13 @@ export class SeriesRecorder {
       // The reading of an application is only for the rules. The hook `series` gives the same series with its source.
       if (reading.rank === 'application') continue;
       const series = this.#track(reading, monotonicMs);
-      (update(series, reading, reading.readAtMs ?? monotonicMs) ? values : unknown).push(series);
+      const hasValue = update(series, reading, reading.readAtMs ?? monotonicMs);
+      (hasValue ? values : unknown).push(series);
       if (reading.isCut === true) cutMetrics.add(reading.metric.name);
-      if (reading.isInterrupted ?? hasRestarted(series, reading)) interruptedSources.add(series.source);
+      const isInterrupted = reading.isInterrupted ?? hasRestarted(series, reading);
+      if (isInterrupted || (hasValue && series.hasOpenInterruption)) interruptedSources.add(series.source);
+      const lacksTotal = series.increase !== null && reading.value === undefined;
+      series.hasOpenInterruption = lacksTotal && (isInterrupted || series.hasOpenInterruption);
     }
     this.gaps = { unknown, cutMetrics, interruptedSources };
     if (isComplete) this.#completeAtMs = monotonicMs;
@@ -137,5 +143,6 @@ function trackedOf(id: string, { metric, source, sources, rank }: RecorderInput)
     seenAtMs: 0,
     readAtMs: Number.NEGATIVE_INFINITY,
     absentAtMs: null,
+    hasOpenInterruption: false,
   };
 }
