@@ -18,6 +18,11 @@ export interface Window {
   readonly to: number;
 }
 
+/** A window, and for how many seconds the node has measured in that window. */
+export interface MeasuredWindow extends Window {
+  readonly seconds: number;
+}
+
 export function isWhole(coverage: Coverage): boolean {
   return coverage[0]?.[0] === 0 && coverage[0][1] === wholeSpan;
 }
@@ -79,12 +84,26 @@ export function withinSpanLimit(coverage: Coverage): Coverage {
 }
 
 /**
+ * Puts parts that share a window one after the other, such as the two rows of a minute with a restart. Each part gets its
+ * measured time, and the last part gets the rest of the window.
+ */
+function consecutiveWindowsOf(parts: readonly MeasuredWindow[]): Window[] {
+  let previousTo = 0;
+  return parts.map((part, index) => {
+    const from = parts[index - 1]?.from === part.from ? previousTo : part.from;
+    const to = parts[index + 1]?.from === part.from ? Math.min(part.to, from + 1_000 * part.seconds) : part.to;
+    previousTo = Math.max(from, to);
+    return { from, to: previousTo };
+  });
+}
+
+/**
  * Joins the coverages of consecutive parts into the coverage of their window. The time between two parts was not measured, and
  * counts like the start of the later part. The time after the last part counts like the end of that part.
  * @param parts sorted by time; a part in which the series did not exist has no coverage
  * @param isFirst true if nothing existed before the first part, as on a new machine
  */
-export function joinCoverages<Part extends Window>(
+export function joinCoverages<Part extends MeasuredWindow>(
   window: Window,
   parts: readonly Part[],
   coverageIn: (part: Part) => Coverage | undefined,
@@ -92,11 +111,12 @@ export function joinCoverages<Part extends Window>(
 ): Coverage {
   const unitsOf = (time: number): number =>
     Math.min(wholeSpan, Math.max(0, Math.round((wholeSpan * (time - window.from)) / (window.to - window.from))));
-  const spans = parts.flatMap((part, index) => {
+  const windows = consecutiveWindowsOf(parts);
+  const spans = windows.flatMap((part, index) => {
     const timeOf = (units: number): number => part.from + ((part.to - part.from) * units) / wholeSpan;
-    const start = Math.min(part.from, parts[index - 1]?.to ?? (isFirst ? part.from : window.from));
+    const start = Math.min(part.from, windows[index - 1]?.to ?? (isFirst ? part.from : window.from));
     const end = index === parts.length - 1 ? window.to : part.to;
-    return (coverageIn(part) ?? []).map(([from, to]): CoveredSpan => {
+    return (coverageIn(parts[index] as Part) ?? []).map(([from, to]): CoveredSpan => {
       const first = Math.min(wholeSpan - 1, unitsOf(from === 0 ? start : timeOf(from)));
       return [first, Math.max(first + 1, unitsOf(to === wholeSpan ? end : timeOf(to)))];
     });

@@ -1,11 +1,11 @@
 /** Collects the values of a minute, a half hour or a day that has not ended yet, for all series of one file. */
-import { isWhole, joinCoverages, type Coverage, whole, type Window } from '../coverage.js';
+import { isWhole, joinCoverages, type Coverage, type MeasuredWindow, whole, type Window } from '../coverage.js';
 import { encodeValue } from '../value-code.js';
 import { noPartialSlots, type PartialSlots } from './coverage-block.js';
 import { encodeRow, type RowHeader, slotsPerFile, unknownCell } from './layout.js';
 
 /** A time for which it is known which series existed: a complete measurement in a minute, or a finer row. */
-interface Part extends Window {
+interface Part extends MeasuredWindow {
   /** Has a 1 for each slot whose series existed, with or without a value. */
   readonly present: Uint8Array;
   readonly partial: PartialSlots;
@@ -42,8 +42,8 @@ export class OpenInterval implements RowHeader {
     this.#weights[slot] = (this.#weights[slot] as number) + seconds;
   }
 
-  addPart({ from, to }: Window, partial: PartialSlots = noPartialSlots): void {
-    this.#parts.push({ from, to, present: new Uint8Array(slotsPerFile), partial });
+  addPart({ from, to }: Window, seconds: number, partial: PartialSlots = noPartialSlots): void {
+    this.#parts.push({ from, to, seconds, present: new Uint8Array(slotsPerFile), partial });
   }
 
   /** Marks a series as present in the newest part, and in each part whose middle lies in the last `seconds`. */

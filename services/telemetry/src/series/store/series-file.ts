@@ -132,7 +132,8 @@ export class SeriesFile {
     open.sequence = this.#sequence;
     open.interval = minute;
     open.seconds += seconds;
-    if (surveyedSeconds > 0) open.addPart({ from: open.partsEndMs, to: open.partsEndMs + 1_000 * surveyedSeconds });
+    if (surveyedSeconds > 0)
+      open.addPart({ from: open.partsEndMs, to: open.partsEndMs + 1_000 * surveyedSeconds }, surveyedSeconds);
   }
 
   addPresence({ slot }: SlotSeries, seconds: number): void {
@@ -193,7 +194,7 @@ export class SeriesFile {
     open.sequence = header.sequence;
     open.interval = interval;
     open.seconds += header.seconds;
-    open.addPart(window, partial);
+    open.addPart(window, header.seconds, partial);
     for (const series of this.slots) {
       if (series === undefined) continue;
       const { slot } = series;

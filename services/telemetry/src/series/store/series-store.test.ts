@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
+import { shareOf, whole } from '../coverage.js';
 import { SeriesRecorder } from '../series-recorder.js';
-import { minuteMs, usage, VirtualStore } from '../series.fixture.js';
+import { minuteMs, startMs, usage, VirtualStore } from '../series.fixture.js';
 import { decodeValue, encodeValue } from '../value-code.js';
 import { fileBytes, positionOfTier } from './layout.js';
 
@@ -192,5 +193,25 @@ it.each([3, 25, 44, 57])(
       // A step in which only some series have a value would give too low a sum.
       expect(new Set(lines.map(String)).size).toBe(1);
     }
+  },
+);
+
+it.each([
+  [1, 2, 20],
+  [30, 0, 1_640],
+])(
+  'a series that begins during a restart is absent before it, in steps of %i minutes',
+  async (minutes, step, seconds) => {
+    const machine = await new VirtualStore().start();
+    await machine.run(2, () => [usage('db', 1)], 10_000);
+    await machine.run(0.5, () => [usage('db', 1)], 40_000);
+    await machine.store.close();
+    await (await machine.start()).run(30, () => [usage('db', 1), usage('new', 1)], 10_000);
+    const range = { fromMs: startMs, stepMs: minutes * minuteMs, steps: 3 };
+    const covered: number[] = [];
+    await machine.store.read([...machine.store.series], range, 'mean', (_, { partial }) => {
+      covered.push(Math.round(60 * minutes * shareOf(partial.get(step) ?? whole)));
+    });
+    expect(covered).toEqual([60 * minutes, seconds]);
   },
 );

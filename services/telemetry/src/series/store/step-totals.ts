@@ -2,7 +2,16 @@
  * Adds up stored rows into the steps of a chart. A day of 200 series has 288,000 values, so the loops here are small and
  * use only typed arrays, which lets V8 compile them within the first rows.
  */
-import { type Coverage, isWhole, wholeSpan, joinCoverages, shareOf, whole, type Window } from '../coverage.js';
+import {
+  type Coverage,
+  isWhole,
+  wholeSpan,
+  joinCoverages,
+  type MeasuredWindow,
+  shareOf,
+  whole,
+  type Window,
+} from '../coverage.js';
 import { decodeValue, missingCode } from '../value-code.js';
 import type { PartialSlots } from './coverage-block.js';
 import { type Entry, maximumCodeAt, meanCodeAt, minFirstRowMs, minuteMs, slotsPerFile } from './layout.js';
@@ -30,7 +39,8 @@ export interface Beginning {
   readonly valueStep: number;
 }
 
-interface AddedRow extends Window {
+interface AddedRow extends MeasuredWindow {
+  readonly sequence: number;
   /** Has a 1 for each wanted series that existed in the row. */
   readonly present: Uint8Array;
   readonly partial: PartialSlots;
@@ -99,8 +109,8 @@ export class StepTotals {
     const weights = this.#weights;
     const slots = this.#slots;
     const present = new Uint8Array(slots.length);
-    rows.push({ ...window, present, partial });
-    if (window.from < (rows.at(-2)?.from ?? 0)) rows.sort((a, b) => a.from - b.from);
+    rows.push({ ...window, seconds: header.seconds, sequence: header.sequence, present, partial });
+    if (window.from <= (rows.at(-2)?.from ?? 0)) rows.sort((a, b) => a.from - b.from || a.sequence - b.sequence);
     this.#measuredSeconds[step] = (this.#measuredSeconds[step] as number) + header.seconds;
     for (let i = 0, at = step * slots.length; i < slots.length; i++, at++) {
       const slot = slots[i] as number;
