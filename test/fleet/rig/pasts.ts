@@ -72,6 +72,11 @@ function hasSameKey(a: Told, b: Told): boolean {
   return a.finding.key === b.finding.key;
 }
 
+/** A machine that starts again without reaching its peers continues its `missing` as its own `cut-off`. */
+function isSameOutage(a: Told, b: Told): boolean {
+  return hasSameKey(a, b) || (hasSameSubject(a, b) && [a, b].some(({ finding }) => finding.cause === 'cut-off'));
+}
+
 /** Where a node lacks an entry's key, a machine's own `cut-off` stands for the `missing` of its peers. */
 function hasSameSubject({ finding: a }: Told, { finding: b }: Told): boolean {
   return a.key === b.key || (a.node !== '' && a.node === b.node);
@@ -85,7 +90,7 @@ function differencesOf(teller: Past, other: Past, nowMs: number): string[] {
         const versions = (other.byProblem.get(problem) ?? []).filter((version) => overlap(version, entry));
         const claim = `${teller.name} has "${entry.finding.sentence}" ${describePeriod(entry)}`;
         if (versions.length === 0) return `${claim}, and ${other.name} lacks it`;
-        const isAlike = versions.some((version) => hasSameKey(version, entry)) ? hasSameKey : hasSameSubject;
+        const isAlike = versions.some((version) => hasSameKey(version, entry)) ? isSameOutage : hasSameSubject;
         const alike = versions.filter((version) => isAlike(version, entry));
         if (alike.length === 0 || alike.some(({ outcome }) => outcome !== 'resolved' && outcome !== 'open')) return [];
         // One node may have two entries for a fault that has paused for a moment, so both sides are joined.
