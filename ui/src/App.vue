@@ -2,7 +2,6 @@
 import { computed, defineAsyncComponent, onErrorCaptured, ref, useTemplateRef, watch } from 'vue';
 import { groupByIncident } from '@starling/contract';
 import { useEventListener, useTitle } from '@vueuse/core';
-import HelpDialog from './components/HelpDialog.vue';
 import Notice from './components/Notice.vue';
 import Overview from './components/Overview.vue';
 import StateNotice from './components/StateNotice.vue';
@@ -13,6 +12,7 @@ import { nameOf } from './domain/network-view.js';
 import { provideNetwork } from './stores/network.js';
 import { usePage } from './stores/page.js';
 
+const HelpDialog = defineAsyncComponent(() => import('./components/HelpDialog.vue'));
 const ServicePage = defineAsyncComponent(() => import('./components/service/ServicePage.vue'));
 const MachinePage = defineAsyncComponent(() => import('./components/machine/MachinePage.vue'));
 const IncidentList = defineAsyncComponent(() => import('./components/incident/IncidentList.vue'));
@@ -26,6 +26,8 @@ const network = provideNetwork();
 const overview = useTemplateRef('overview');
 const topBar = useTemplateRef('topBar');
 const hasFailed = ref(false);
+/** The help stays mounted after its first use, because only a dialog that closes gives the focus back. */
+const hasOpenedHelp = computed<boolean>((previous) => previous === true || page.helpOpen);
 let isUsingKeys = false;
 
 const isOnSubpage = computed(() => (page.name ?? page.node ?? page.incident ?? page.service) !== null);
@@ -134,7 +136,7 @@ onErrorCaptured(() => {
       <Overview v-else-if="network.view.value !== null" ref="overview" />
     </main>
     <Timeline v-if="network.newest.value !== null && !isOnSubpage" class="timeline" />
-    <HelpDialog />
+    <HelpDialog v-if="hasOpenedHelp" />
   </div>
 </template>
 

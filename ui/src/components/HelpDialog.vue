@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { useTemplateRef, watch } from 'vue';
+import { useTemplateRef, watchPostEffect } from 'vue';
 import { nodeStates, stateDescriptions, stateWords } from '../domain/node-state.js';
 import { usePage } from '../stores/page.js';
 import SeverityIcon from './SeverityIcon.vue';
@@ -7,10 +7,7 @@ import StateIcon from './StateIcon.vue';
 
 const page = usePage();
 const dialog = useTemplateRef('dialog');
-watch(
-  () => page.helpOpen,
-  (isOpen) => (isOpen ? dialog.value?.showModal() : dialog.value?.close()),
-);
+watchPostEffect(() => (page.helpOpen ? dialog.value?.showModal() : dialog.value?.close()));
 
 const shortcuts: Readonly<Record<string, string>> = {
   v: 'In a large network: show the machines as a list or as a map',

@@ -9,10 +9,10 @@ import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
 import ChoiceMenu from './ChoiceMenu.vue';
 import MixedVersions from './MixedVersions.vue';
-import NodeMap from './NodeMap.vue';
 import NodeTable from './NodeTable.vue';
 
 const MetricMenu = defineAsyncComponent(() => import('./MetricMenu.vue'));
+const NodeMap = defineAsyncComponent(() => import('./NodeMap.vue'));
 
 defineProps<{ form: ViewName }>();
 const network = useNetwork();
