@@ -81,6 +81,8 @@ const machines = computed(() => {
 });
 const services = useServices(() => ({ subject: id }));
 const row = computed(() => services.rows.value[0]);
+/** Without the service's row, the page says why the list may lack that row. */
+const caveats = computed(() => (row.value === undefined ? services.caveats.value : []));
 const title = computed(() => {
   if (type === 'check' && node === '') return printable(ownName);
   const program =
@@ -169,7 +171,8 @@ const selectors = computed(() => {
     <template v-if="isKnown">
       <div class="page-facts">
         <AcknowledgeButton v-if="alerting.length > 0" :causes="alerting" />
-        <span v-if="causes.length === 0 && row === undefined && page.pastMs === null"
+        <span v-for="caveat in caveats" :key="caveat" role="status" class="secondary">{{ caveat }}</span>
+        <span v-if="causes.length + caveats.length === 0 && row === undefined && page.pastMs === null"
           ><SeverityIcon severity="good" /> No fault is known</span
         >
         <span v-for="cause in causes" :key="cause.key">
