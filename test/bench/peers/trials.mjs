@@ -98,7 +98,7 @@ async function cpu(groups, { bytes, quick }) {
   return results;
 }
 
-/** Each member keeps 32 values of 8 kB in all, and changes the one that has 8 bytes every 1.2 s. */
+/** Each member keeps 32 values that total 8 kB. One value has 8 bytes, and changes every 1.2 s. */
 function change(groups, { quick }) {
   const measureGroup = async (group) => {
     const count = group.members.length;

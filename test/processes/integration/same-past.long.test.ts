@@ -54,7 +54,7 @@ async function startNodes({ expect, onTestFinished }: TestContext, zones: readon
   return { network, webhook, nodes, first, witness, pass, expectNear };
 }
 
-it('a node that has crashed during an outage takes what it has missed from its peers', options, async (context) => {
+it('a node that crashes during an outage gets the missed events from its peers', options, async (context) => {
   const { expect, onTestFinished } = context;
   let status = 200;
   const shop = createServer((_, response) => response.writeHead(status).end());

@@ -32,7 +32,7 @@ export interface AskerOptions extends Needs<'clock' | 'questions' | 'scheduler'>
 export interface AskOptions {
   /** The time for the answers. A wait for the node's quota comes on top. */
   readonly timeoutMs: number;
-  /** The time after which the caller takes the answers that have arrived, including all waits. The question goes on. */
+  /** Total time after which the call returns the answers so far. Later answers are still collected. */
   readonly deadlineMs?: number | undefined;
   /** The client whose quota the question uses. */
   readonly reader?: string | undefined;
