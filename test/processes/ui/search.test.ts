@@ -55,6 +55,6 @@ describe.skipIf(browserSkipReason !== '')(`The search${browserSkipReason}`, () =
     const page = await open(`?incident=${await incidentId()}&at=${new Date(Date.now() - 60_000).toISOString()}`);
     await page.getByRole('banner').getByRole('button', { name: 'Live' }).click();
     await page.locator('[data-testid=live-state][data-state=live]').waitFor();
-    expect(page.url()).not.toContain('at=');
+    await expect.poll(() => page.url(), { timeout: 30_000 }).not.toContain('at=');
   });
 });
