@@ -140,11 +140,6 @@ export class SeriesFile {
     this.#tiers[0].open.addPresence(slot, seconds);
   }
 
-  /** Counts a series as present in the whole open minute. */
-  addPastPresence(series: SlotSeries): void {
-    this.addPresence(series, Number.POSITIVE_INFINITY);
-  }
-
   hasValueInMinute({ slot }: SlotSeries): boolean {
     return this.#tiers[0].open.has(slot);
   }

@@ -61,8 +61,6 @@ export class SeriesStore {
   readonly #refusedUntilMs = new Map<string, number>();
   /** The opening of files and the saves, one after the other. */
   #work: Promise<void>;
-  /** When each metric of each source got its first slot, during the start of the node. */
-  readonly #firstAdmissionsMs = new Map<string, number>();
   /** The series of the last complete measurement that wait for a new file. */
   #waiting: RecordedValue[] = [];
   #isAddingFile = true;
@@ -237,7 +235,8 @@ export class SeriesStore {
       return this.#refuse(recorded, this.#refusal ?? 'long-labels');
     }
     for (const file of this.#files.values())
-      if (file.slots.includes(undefined)) return this.#assignFreeSlot(file, definition, nowMs);
+      if (file.slots.includes(undefined))
+        return this.#register(file, file.assign(file.slots.indexOf(undefined), definition));
     if (this.#files.size < this.#maxFiles && nowMs >= this.#addFileAtMs) {
       this.#isAddingFile = true;
       this.#work = this.#work.then(() => this.#addFile(nowMs)).then(() => this.#admitWaiting(nowMs));
@@ -249,19 +248,6 @@ export class SeriesStore {
     for (const [other, untilMs] of this.#refusedUntilMs) if (untilMs <= nowMs) this.#refusedUntilMs.delete(other);
     this.#refusedUntilMs.set(recorded.source, nowMs + retryMs);
     return this.#refuse(recorded, refusal);
-  }
-
-  /** The series with which a metric first appears in a new store existed before the node could read them. */
-  #assignFreeSlot(file: SeriesFile, definition: SeriesDefinition, nowMs: number): StoredSeries {
-    const entry = file.assign(file.slots.indexOf(undefined), definition);
-    const ageMs = nowMs - (this.#startedAtMs ?? nowMs);
-    if (ageMs < startupMs && file.isNew) {
-      const key = `${definition.source} ${definition.name}`;
-      const firstMs = this.#firstAdmissionsMs.get(key) ?? nowMs;
-      this.#firstAdmissionsMs.set(key, firstMs);
-      if (firstMs === nowMs) file.addPastPresence(entry);
-    }
-    return this.#register(file, entry);
   }
 
   /** Stores the values that have waited for a file at once, because a sum without them would be too low. */
