@@ -79,9 +79,8 @@ const commands = {
     return count;
   },
 
-  /** Publishes all values together, so that none of them counts as a recent change. */
   async keepValues({ count, bytes }) {
-    await Promise.all(Array.from({ length: count }, (_, i) => member.keep?.(`value-${i}`, randomBytes(bytes))));
+    for (let i = 0; i < count; i++) await member.keep?.(`value-${i}`, randomBytes(bytes));
   },
 
   async awaitState({ names, state }) {
