@@ -151,6 +151,7 @@ export const programFlood: Plan = {
       };
     };
     const usualMs = measureDelaysMs(5);
+    const firstLinks = new Set(flooder.links.values());
     flood(run, flooder);
     for (const [what, delayMs] of Object.entries(measureDelaysMs(options.seconds))) {
       figures[`milliseconds for ${what}`] = usualMs[what] ?? null;
@@ -164,7 +165,10 @@ export const programFlood: Plan = {
     costs.check('beside the flooder', nodes.filter(isShielded));
     const namers = programs.namedBy.get(flooder.key.id)?.size ?? 0;
     figures['members that have named the flooder'] = namers;
-    if (namers < flooder.links.size || programs.namedBy.size !== 1) invariants.fail('the flooder alone must be named');
+    // A peer that has connected during the flood may not have seen ten seconds of it.
+    const lasting = [...flooder.links.values()].filter((link) => firstLinks.has(link)).flatMap(({ ends }) => ends);
+    const isNamed = lasting.every((node) => node === flooder || programs.namedBy.get(flooder.key.id)?.has(node));
+    if (!isNamed || namers === 0 || programs.namedBy.size !== 1) invariants.fail('the flooder alone must be named');
     if (programs.gaps > 0) invariants.fail('the flooder has caused gaps in the events of an honest program');
     figures['false suspicions'] = run.detectorStatistics.falseSuspicions;
     run.checkNoFalseDeaths();
