@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { openMachine } from '@starling/telemetry/machine/machine';
 import { openSystemHost } from '@starling/telemetry/machine/system-host';
 import { withOwnAddress } from '@starling/telemetry/machine/own-address';
-import { formatHostPort } from '@starling/runtime';
+import { formatHostPort, type Workload } from '@starling/runtime';
 import {
   createRandom,
   openIdentity,
@@ -37,6 +37,11 @@ type Stop = () => Promise<void> | void;
 
 /** In a larger network, a node has so much work that V8's compilers are worth their memory. */
 const maxNodesOfLittleWork = { joining: 100, joined: 500 } as const;
+
+function expectedWorkload(nodeCount: number, isCatchingUp: boolean): Workload {
+  if (isCatchingUp) return nodeCount > maxNodesOfLittleWork.joining ? 'busy' : 'little';
+  return nodeCount > maxNodesOfLittleWork.joined ? 'steady' : 'little';
+}
 
 const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')) as {
   version: string;
@@ -132,7 +137,7 @@ async function startParts(base: NodeBase, mode: NodeMode, unsaved: UnsavedFiles,
     onMessageCounted: (event) => endpoint.metrics.onEvent(event),
     onEvent: (event, now) => {
       if (event.type === 'catch-up-changed') isCatchingUp = event.isActive;
-      base.onWork?.(now.monotonicMs, view.nodeCount() > maxNodesOfLittleWork[isCatchingUp ? 'joining' : 'joined']);
+      base.onWork?.(now.monotonicMs, expectedWorkload(view.nodeCount(), isCatchingUp));
       endpoint.metrics.onEvent(event);
       features.onEvent(event, now);
       runningMode?.onEvent?.(event, now);

@@ -46,8 +46,8 @@ async function main(): Promise<void> {
       process.exitCode = exitCodes.software;
       stopProcess();
     },
-    onWork: (nowMs, expectsWork) => {
-      if (v8Tuning.switchIfBusy(nowMs, expectsWork))
+    onWork: (nowMs, expected) => {
+      if (v8Tuning.switchIfBusy(nowMs, expected))
         log.info('This node is busy, and now uses more memory to save CPU time');
     },
     beginLongLoop: () => v8Tuning.beginLongLoop(),

@@ -16,6 +16,6 @@ export type * from './stored-file.js';
 export * from './text-file.js';
 export { chunksInSlices, flatMapInSlices, forEachInSlices } from './time-slices.js';
 export * from './units.js';
-export { V8Tuning } from './v8-tuning.js';
+export { V8Tuning, type Workload } from './v8-tuning.js';
 export { wasNeverSent } from './never-sent.js';
 export { firstErrors } from './first-errors.js';

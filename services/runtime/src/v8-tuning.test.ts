@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { V8Tuning } from './v8-tuning.js';
+import { V8Tuning, type Workload } from './v8-tuning.js';
 
 function startTuning(nodeVersion = '20.20.2') {
   const flags: string[] = [];
@@ -9,12 +9,12 @@ function startTuning(nodeVersion = '20.20.2') {
   const tuning = new V8Tuning({ setFlag: (flag) => flags.push(flag), cpuTimeMs: () => cpuTimeMs, nodeVersion });
   tuning.switchIfBusy(nowMs);
   /** Returns the seconds in which the tuning switched. */
-  const work = (seconds: number, coreShare: number): number[] => {
+  const work = (seconds: number, coreShare: number, expected?: Workload): number[] => {
     const switches: number[] = [];
     for (let second = 1; second <= seconds; second++) {
       nowMs += 1_000;
       cpuTimeMs += 1_000 * coreShare;
-      if (tuning.switchIfBusy(nowMs)) switches.push(second);
+      if (tuning.switchIfBusy(nowMs, expected)) switches.push(second);
     }
     return switches;
   };
@@ -50,14 +50,31 @@ it('a busy node returns to little memory after a calm minute, and can become bus
   expect(work(60, 1)).toEqual([3]);
 });
 
-it('a node that expects much work switches at once, and stays busy as long as it expects work', () => {
+it('a node that expects much work switches at once, and stays busy until a calm minute has followed', () => {
   const { flags, tuning } = startTuning();
-  expect([tuning.switchIfBusy(1, true), tuning.switchIfBusy(2, true)]).toEqual([true, false]);
+  expect([tuning.switchIfBusy(1, 'busy'), tuning.switchIfBusy(2, 'busy')]).toEqual([true, false]);
   expect(flags.splice(0)).toContain('--turbofan');
-  tuning.switchIfBusy(600_000, true);
+  tuning.switchIfBusy(600_000, 'busy');
+  tuning.switchIfBusy(659_000);
   expect(flags).toEqual([]);
-  tuning.switchIfBusy(601_000);
+  tuning.switchIfBusy(660_000);
   expect(flags).toContain('--no-turbofan');
+});
+
+it('a node with steady work keeps the quick compilers and its heap, and has TurboFan only while it is busy', () => {
+  const { flags, work } = startTuning('24.21.0');
+  const steadyFlags = ['--sparkplug', '--maglev', '--no-turbofan', '--no-optimize-for-size'];
+  flags.length = 0;
+  expect(work(600, 0.05, 'steady')).toEqual([1]);
+  expect(flags).not.toContain('--turbofan');
+  expect(flags.splice(0)).toEqual(expect.arrayContaining(steadyFlags));
+  expect(work(600, 0.1, 'steady')).toEqual([]);
+  expect(flags).not.toContain('--no-turbofan');
+  expect(flags.splice(0)).toContain('--turbofan');
+  work(120, 0.05, 'steady');
+  expect(flags.splice(0)).toEqual(expect.arrayContaining(steadyFlags));
+  work(1, 0.01);
+  expect(flags).toEqual(expect.arrayContaining(['--no-sparkplug', '--optimize-for-size']));
 });
 
 it('a long loop gets the compilers only until its end, and no larger heap', () => {

@@ -2,9 +2,10 @@
  * Configures V8 for little memory, and switches to V8's usual speed while a node or a gateway has a lot of work.
  *
  * Most nodes use less than a hundredth of a core. For them, V8's compilers and its large young generation cost more
- * memory and CPU time than they save. A node needs the compilers and the large young generation if its network is large,
- * or if it reads a huge exporter. It needs the compilers alone for a chart of many series. The node sets the flags
- * itself, so that they apply however it is started.
+ * memory and CPU time than they save. A node in a large network needs the quick compilers and the large young generation.
+ * TurboFan pays only while a node is busy, as in a join or with a huge exporter: otherwise it keeps compiling functions
+ * that run once a minute. A node needs the compilers alone for a chart of many series. The node sets the flags itself, so
+ * that they apply however it is started.
  */
 import { setFlagsFromString } from 'node:v8';
 
@@ -28,9 +29,14 @@ const ownProcess: V8Process = {
 const busyCoreShare = 0.06;
 const burstCpuMs = 2_000;
 const checkIntervalMs = 1_000;
-/** A process returns to little memory after it has used less than this share of a core during `calmPeriodMs`. */
+/**
+ * A process returns to little memory after it has used less than this share of a core during `calmPeriodMs`. A process
+ * with steady work keeps its memory, and stops being busy below `busyCoreShare`.
+ */
 const calmCoreShare = 0.03;
 const calmPeriodMs = 60_000;
+
+export type Workload = 'little' | 'steady' | 'busy';
 
 interface CpuReading {
   readonly atMs: number;
@@ -39,8 +45,9 @@ interface CpuReading {
 
 export class V8Tuning {
   readonly #process: V8Process;
-  /** The flags that turn on V8's compilers, without the leading dashes. */
-  readonly #compilers: readonly string[];
+  /** The flags that turn on the compilers other than TurboFan, without the leading dashes. */
+  readonly #quickCompilers: readonly string[];
+  #workload: Workload = 'little';
   #excessCpuMs = 0;
   #lastCheck: CpuReading | null = null;
   /** The start of the period whose CPU time decides whether the process stays busy. Null while it is not busy. */
@@ -50,8 +57,8 @@ export class V8Tuning {
   constructor(process: V8Process = ownProcess) {
     this.#process = process;
     const hasMaglev = Number.parseInt(process.nodeVersion, 10) >= 24;
-    this.#compilers = ['sparkplug', 'turbofan', ...(hasMaglev ? ['maglev'] : [])];
-    this.#saveMemory();
+    this.#quickCompilers = ['sparkplug', ...(hasMaglev ? ['maglev'] : [])];
+    this.#setFlags('little');
     // The HTTP parser of undici is WebAssembly. Optimizing it for a few notifications would take 30 MiB at the peak.
     process.setFlag('--no-wasm-dynamic-tiering');
     process.setFlag('--no-wasm-tier-up');
@@ -64,56 +71,60 @@ export class V8Tuning {
    * the loop. V8 keeps the machine code of all functions that run meanwhile, so the compilers must not stay on.
    */
   beginLongLoop(): () => void {
-    this.#setCompilers(true);
-    return () => this.#setCompilers(this.#isBusy);
-  }
-
-  get #isBusy(): boolean {
-    return this.#periodStart !== null;
-  }
-
-  #setCompilers(areOn: boolean): void {
-    for (const compiler of this.#compilers) this.#process.setFlag(areOn ? `--${compiler}` : `--no-${compiler}`);
+    this.#setCompilers('busy');
+    return () => this.#setCompilers(this.#workload);
   }
 
   /**
-   * A node calls this method whenever it works, and a gateway on a timer. Returns true when the process becomes busy.
-   * @param expectsWork makes the process busy at once, and keeps it busy, whatever its CPU time has been
+   * A node calls this method whenever it works, and a gateway on a timer. Returns true when the process begins to use more
+   * memory.
+   * @param expected the least workload, which applies at once, whatever the CPU time has been
    */
-  switchIfBusy(nowMs: number, expectsWork = false): boolean {
+  switchIfBusy(nowMs: number, expected: Workload = 'little'): boolean {
     const last = this.#lastCheck;
-    const mustSwitch = expectsWork && !this.#isBusy;
+    const previous = this.#workload;
+    const mustSwitch = expected !== previous && expected !== 'little' && previous !== 'busy';
     if (last !== null && nowMs - last.atMs < checkIntervalMs && !mustSwitch) return false;
-    const cpuTimeMs = this.#process.cpuTimeMs();
-    this.#lastCheck = { atMs: nowMs, cpuTimeMs };
-    if (!expectsWork) this.#switchBackIfCalm(this.#lastCheck);
-    if (last === null || this.#isBusy) return false;
-    const allowedCpuMs = busyCoreShare * (nowMs - last.atMs);
-    this.#excessCpuMs = Math.max(0, this.#excessCpuMs + cpuTimeMs - last.cpuTimeMs - allowedCpuMs);
-    if (this.#excessCpuMs < burstCpuMs && !expectsWork) return false;
+    const now = { atMs: nowMs, cpuTimeMs: this.#process.cpuTimeMs() };
+    this.#lastCheck = now;
+    if (expected === 'busy') this.#periodStart = now;
+    else if (this.#periodStart !== null) this.#endIfCalm(this.#periodStart, now, expected);
+    else if (last !== null) this.#beginIfBusy(last, now);
+    const workload = this.#periodStart === null ? expected : 'busy';
+    if (workload === previous) return false;
+    this.#setFlags(workload);
+    return previous === 'little';
+  }
+
+  #beginIfBusy(last: CpuReading, now: CpuReading): void {
+    const allowedCpuMs = busyCoreShare * (now.atMs - last.atMs);
+    this.#excessCpuMs = Math.max(0, this.#excessCpuMs + now.cpuTimeMs - last.cpuTimeMs - allowedCpuMs);
+    if (this.#excessCpuMs >= burstCpuMs) this.#periodStart = now;
+  }
+
+  #endIfCalm(start: CpuReading, now: CpuReading, expected: Workload): void {
+    if (now.atMs - start.atMs < calmPeriodMs) return;
+    const coreShare = (now.cpuTimeMs - start.cpuTimeMs) / (now.atMs - start.atMs);
+    this.#periodStart = coreShare < (expected === 'steady' ? busyCoreShare : calmCoreShare) ? null : now;
+  }
+
+  /** After a switch to little work, the heap shrinks at the next full garbage collection. */
+  #setFlags(workload: Workload): void {
+    this.#workload = workload;
     this.#excessCpuMs = 0;
-    this.#periodStart = this.#lastCheck;
-    this.#setCompilers(true);
-    this.#process.setFlag('--no-optimize-for-size');
-    this.#process.setFlag('--semi-space-growth-factor=2');
-    this.#process.setFlag('--parallel-scavenge');
-    return true;
+    this.#setCompilers(workload);
+    this.#setSwitch('optimize-for-size', workload === 'little');
+    this.#process.setFlag(`--semi-space-growth-factor=${workload === 'little' ? 1 : 2}`);
+    // Waking the helper threads takes more CPU time than collecting the young generation alone.
+    this.#setSwitch('parallel-scavenge', workload === 'busy');
   }
 
-  #switchBackIfCalm(now: CpuReading): void {
-    const start = this.#periodStart;
-    if (start === null || now.atMs - start.atMs < calmPeriodMs) return;
-    if (now.cpuTimeMs - start.cpuTimeMs < calmCoreShare * (now.atMs - start.atMs)) this.#saveMemory();
-    else this.#periodStart = now;
+  #setCompilers(workload: Workload): void {
+    for (const compiler of this.#quickCompilers) this.#setSwitch(compiler, workload !== 'little');
+    this.#setSwitch('turbofan', workload === 'busy');
   }
 
-  /** Sets the flags for little memory. The heap shrinks at the next full garbage collection. */
-  #saveMemory(): void {
-    this.#periodStart = null;
-    this.#setCompilers(false);
-    this.#process.setFlag('--optimize-for-size');
-    this.#process.setFlag('--semi-space-growth-factor=1');
-    // Waking the helper threads takes longer than collecting a small young generation alone.
-    this.#process.setFlag('--no-parallel-scavenge');
+  #setSwitch(name: string, isOn: boolean): void {
+    this.#process.setFlag(isOn ? `--${name}` : `--no-${name}`);
   }
 }

@@ -1,7 +1,7 @@
 /** The settings, identity, clock and files from which the parts of a node are built. */
 import type { Machine } from '@starling/telemetry/machine/machine';
 import type { NodeServices } from '@starling/telemetry/feature/needs';
-import type { Log } from '@starling/runtime';
+import type { Log, Workload } from '@starling/runtime';
 import type { MemberResources } from '@starling/network';
 import type { KubernetesApi } from '../kubernetes/kubernetes.js';
 import type { Settings } from '../own-settings.js';
@@ -13,8 +13,8 @@ export interface ProcessContext {
   readonly logLinesDropped: () => number;
   /** Called when the node cannot continue and must be stopped. */
   readonly onFatalError: (error: Error) => void;
-  /** Called for each event of the engine, with the monotonic time, and whether the size of the network means much work. */
-  readonly onWork?: (nowMs: number, expectsWork: boolean) => void;
+  /** Called for each event of the engine, with the monotonic time, and the workload that the size of the network means. */
+  readonly onWork?: (nowMs: number, expected: Workload) => void;
   /** Turns on V8's compilers until the returned function is called. */
   readonly beginLongLoop?: () => () => void;
   /** Stops the node as a signal does. A SIGTERM that follows is not a second signal, which would end the process at once. */
