@@ -94,25 +94,25 @@ export async function measure({ quick, minutes, releasedProgram, program = relea
     { name: 'from a read until all values are fresh', value: wakeSeconds, unit: 's', atMost: 2 },
     { name: 'from a death until it is known everywhere', value: detectionSeconds, unit: 's', atMost: quick ? 60 : 12 },
     ...(inPod === null ? [] : Object.keys(situations).flatMap((situation) => podFigures(inPod, ours, situation))),
-    ...telemetryOnlyFigures(telemetryOnly, ours),
+    figureOfTelemetryOnly('CPU', 0.6, telemetryOnly, ['a full node', ours]),
+    figureOfTelemetryOnly('anonymous memory', 0.8, telemetryOnly, ['a full node', ours]),
+    ...(exporter === null ? [] : [figureOfTelemetryOnly('CPU', 4, telemetryOnly, ['node_exporter', exporter])]),
     ...compare('node_exporter', exporter, { CPU: 4, 'anonymous memory': 4.2, bytes: 1 }),
     ...compare('a tenth of the Prometheus stack', stack, { CPU: 2.5, memory: 2.5, bytes: 1 }),
     ...Object.keys(situations).flatMap((situation) => figuresBesideRelease(ours, other, situation)),
   ];
 }
 
-/** Compares a node with telemetry only with a full node, both at rest. */
-export function telemetryOnlyFigures({ quiet: own }, { quiet: full }) {
-  return Object.entries({ CPU: 0.6, 'anonymous memory': 0.8 }).map(([quantity, atMost]) => {
-    const [field, unit] = quantities[quantity];
-    return {
-      name: `${quantity} with telemetry only, against a full node`,
-      value: own[field] / full[field],
-      unit: 'x',
-      atMost,
-      from: `${own[field].toPrecision(3)} against ${full[field].toPrecision(3)} ${unit}`,
-    };
-  });
+/** Compares a node with telemetry only with another contestant, both at rest. */
+function figureOfTelemetryOnly(quantity, atMost, { quiet: own }, [rival, { quiet: theirs }]) {
+  const [field, unit] = quantities[quantity];
+  return {
+    name: `${quantity} with telemetry only, against ${rival}`,
+    value: own[field] / theirs[field],
+    unit: 'x',
+    atMost,
+    from: `${own[field].toPrecision(3)} against ${theirs[field].toPrecision(3)} ${unit}`,
+  };
 }
 
 function figuresBesideRelease(ours, released, situation) {
