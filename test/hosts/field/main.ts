@@ -4,13 +4,13 @@ import { appendFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'no
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { tickets, webmail } from './blind-stacks.js';
+import { tickets, webmail } from './webmail-and-tickets.js';
 import { compose, kubernetes, sites } from './foreign-stacks.js';
 import { describeGroups, describeRun, describeScore, type RunResult } from './score.js';
-import { feeds, jobs } from './second-blind-stacks.js';
+import { feeds, jobs } from './feeds-and-jobs.js';
 import { shop } from './shop-stack.js';
 import { type Case, control, type Group, type Mode, type Settings, type Stack } from './stack.js';
-import { records, talk } from './third-blind-stacks.js';
+import { records, talk } from './talk-and-records.js';
 import { Trial } from './trial.js';
 
 const root = join(import.meta.dirname, '..', '..', '..');

@@ -1,4 +1,4 @@
-# The cases of the fifth blind trial, which the rig "talk" sources. ../fifth-blind-cases.ts explains the cases.
+# The cases of the published score, which the rig "talk" sources. ../scored-cases.ts explains the cases.
 # shellcheck disable=SC2154
 
 # add_service_line SERVICE LINE: adds a line to a service of compose.yaml, and replaces the service's container.

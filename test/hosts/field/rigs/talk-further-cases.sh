@@ -1,4 +1,4 @@
-# The cases of the fourth blind trial, which the rig "talk" sources. ../fourth-blind-cases.ts explains the cases.
+# Further blindly chosen cases, which the rig "talk" sources. ../further-cases.ts explains the cases.
 # shellcheck disable=SC2154
 
 # add_proxy_line SECTION LINE: puts a line at the start of a section of haproxy.cfg, and reloads HAProxy.

@@ -1,11 +1,11 @@
 /**
- * The two stacks of the third blind trial. The cases are model-labelled, and a row without a cause is ordinary work.
+ * Two stacks with blindly chosen faults. The cases are model-labelled, and a row without a cause is ordinary work.
  * Each fault names the source of its mechanism. A model read a "report" as an excerpt. A "summary" is an entry of
  * https://github.com/danluu/post-mortems, whose original was not read.
  */
 import { defineStack, hostPackages } from './define-stack.js';
-import * as fifth from './fifth-blind-cases.js';
-import * as fourth from './fourth-blind-cases.js';
+import * as scored from './scored-cases.js';
+import * as further from './further-cases.js';
 import { control, type Page } from './stack.js';
 
 const times = { learningMs: 330_000, observedMs: 300_000 };
@@ -94,8 +94,8 @@ export const records = defineStack({
     // The public Service targets a port name that the router lacks.
     // Report: https://github.com/goauthentik/helm/pull/104
     'public-port-mismatch': { shape, group: 'before-router', cause: String.raw`\btraefik/records-#\b` },
-    ...fourth.recordsRows,
-    ...fifth.recordsRows,
+    ...further.recordsRows,
+    ...scored.recordsRows,
   },
 });
 
@@ -159,7 +159,7 @@ export const talk = defineStack({
     // A firewall rule drops connections from outside to the published port.
     // Summary: Stack Overflow, August 2014
     'public-port-dropped': { shape, group: 'before-router', cause: String.raw`${inProject('proxy')}|\bport 80##\b` },
-    ...fourth.talkRows,
-    ...fifth.talkRows,
+    ...further.talkRows,
+    ...scored.talkRows,
   },
 });

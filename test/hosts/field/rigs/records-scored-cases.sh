@@ -1,4 +1,4 @@
-# The cases of the fifth blind trial, which the rig "records" sources. ../fifth-blind-cases.ts explains the cases.
+# The cases of the published score, which the rig "records" sources. ../scored-cases.ts explains the cases.
 # shellcheck disable=SC2154
 
 patch_dump_pods() { in_site patch cronjob dump --patch "spec: { jobTemplate: { spec: { template: { $1 } } } }"; }

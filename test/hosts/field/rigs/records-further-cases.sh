@@ -1,4 +1,4 @@
-# The cases of the fourth blind trial, which the rig "records" sources. ../fourth-blind-cases.ts explains the cases.
+# Further blindly chosen cases, which the rig "records" sources. ../further-cases.ts explains the cases.
 # shellcheck disable=SC2154
 
 # recreate_service NAMESPACE NAME SPEC: Kubernetes gives the new Service a random address.

@@ -1,5 +1,5 @@
 /**
- * The cases of the fourth blind trial, for the stacks of third-blind-stacks.ts. The cases are model-labelled, and a row
+ * Further blindly chosen cases, for the stacks of talk-and-records.ts. The cases are model-labelled, and a row
  * without a cause is ordinary work. Each fault names a report of its mechanism, which a model read as an excerpt.
  *
  * The circumstances were drawn by sorting each stack's faults by the SHA-256 of "fourth-blind:NAME". The first faults
