@@ -79,8 +79,10 @@ const commands = {
     return count;
   },
 
-  async keepValues({ count, bytes }) {
+  /** Publishes the large values one after the other, and then the first value of the topic that changes. */
+  async keepValues({ count, bytes, smallBytes }) {
     for (let i = 0; i < count; i++) await member.keep?.(`value-${i}`, randomBytes(bytes));
+    await member.change?.(messageOf(smallBytes, nowUs()));
   },
 
   async awaitState({ names, state }) {

@@ -102,7 +102,7 @@ async function cpu(groups, { bytes, quick }) {
 function change(groups, { quick }) {
   const measureGroup = async (group) => {
     const count = group.members.length;
-    await group.askAll('keepValues', { count: 31, bytes: 264 });
+    await group.askAll('keepValues', { count: 31, bytes: 264, smallBytes: 8 });
     await sleep(quick ? 1_000 : 4_000);
     const load = { deliveriesPerSecond: (count * (count - 1)) / 1.2, bytes: 8, isChange: true };
     const { bytes, deliveries, offered } = await offer(group, { ...load, durationMs: quick ? 1_200 : 18_000 });

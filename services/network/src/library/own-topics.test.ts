@@ -59,8 +59,17 @@ it('a change of one value does not send the other values again', () => {
   expect(read()).toBe(`large=0,small=${2_000 % 256}`);
 });
 
+it('a change does not repeat the first values, although they were published in several turns', () => {
+  const { topics, send } = openLargeTopics();
+  topics.set('medium', new Uint8Array(1_000));
+  send();
+  topics.set('small', Uint8Array.of(1));
+  expect(send()).toBeLessThan(24);
+});
+
 it('an earlier change is repeated only until a whole record is cheaper', () => {
   const { topics, send, read } = openLargeTopics();
+  topics.set('small', Uint8Array.of(1));
   topics.set('medium', new Uint8Array(1_000).fill(5));
   const sizes = Array.from({ length: 100 }, (_, step) => {
     topics.set('small', Uint8Array.of(step));

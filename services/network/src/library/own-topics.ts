@@ -1,7 +1,7 @@
 /**
  * The values that this member publishes (PROTOCOL 4.28). One record has all values, and a second record has the values that
  * have changed since. The whole record is sent again if it adds little to the changes, or once the repeated changes have cost
- * as many bytes as it adds.
+ * as many bytes as it adds. The first values of a program go into the whole record, so that its changes never repeat them.
  */
 import {
   encodeTopicChanges,
@@ -27,6 +27,7 @@ export class OwnTopics implements Source {
   #baseVersion = 0;
   /** The bytes of the changes that were sent more than once since the last whole record. */
   #repeatedBytes = 0;
+  #hasChangedValue = false;
 
   constructor(hasWholeReader: () => boolean) {
     this.#hasWholeReader = hasWholeReader;
@@ -45,10 +46,10 @@ export class OwnTopics implements Source {
     checkTopic(topic);
     checkValue(topic, value, topicLimits.valueBytes);
     this.#checkRoom(topic, value);
-    if (!this.#values.has(topic)) {
-      if (value.length === 0) return;
-      this.#makeRoom();
-    }
+    if (this.#values.has(topic)) this.#hasChangedValue = true;
+    else if (value.length === 0) return;
+    else this.#makeRoom();
+    if (!this.#hasChangedValue) this.#baseVersion = 0;
     // The program may reuse its buffer.
     const changed = { topic, version: ++this.#version, value: Uint8Array.from(value) };
     this.#values.set(topic, changed);
