@@ -10,7 +10,7 @@ import { messagesText } from './messages.js';
 import { alertRules, chartCauses, dashboards, withoutKubernetes } from './monitoring.js';
 import { noMessagePage } from './no-message.js';
 import { protocolLimitsPage } from './protocol-limits.js';
-import { recordKindsPage } from './record-kinds.js';
+import { recordKindsPage, recordLayoutsPage } from './record-kinds.js';
 import { alerts, metricsPage, rulesPage, settingsPage } from './tables.js';
 
 const folder = join(import.meta.dirname, '..', '..', 'docs');
@@ -27,6 +27,7 @@ it.each<[string, () => string | Promise<string>]>([
   ['reference/http-api.md', httpApiPage],
   ['reference/protocol-limits.md', protocolLimitsPage],
   ['reference/record-kinds.md', recordKindsPage],
+  ['reference/record-layouts.md', recordLayoutsPage],
   ['monitoring/alerts.yaml', alertRules],
   ['monitoring/dashboard.json', () => withoutKubernetes(dashboards.fleet())],
   ['monitoring/dashboard-internals.json', () => withoutKubernetes(dashboards.internals())],

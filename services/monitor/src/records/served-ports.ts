@@ -2,7 +2,7 @@
  * The record in which a machine says how its TCP ports serve their clients. The feature `dependencies` publishes the
  * record, and the ledger of ports in `expectations` reads it.
  */
-import { fromHex, type NodeId, toHex } from '@starling/gossip/format';
+import type { NodeId } from '@starling/gossip/format';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
 import { firstItemsOf, isEmptyList } from '@starling/telemetry/records/shrinking';
@@ -80,11 +80,7 @@ export function tagOf(node: NodeId): NodeTag {
   return node.slice(0, 2 * tagBytes);
 }
 
-export const tagField: Field<NodeTag> = {
-  maxBytes: tagBytes,
-  write: (writer, tag) => void writer.bytes(fromHex(tag.padEnd(2 * tagBytes, '0')) ?? new Uint8Array(tagBytes)),
-  read: (reader) => toHex(reader.bytes(tagBytes)),
-};
+export const tagField: Field<NodeTag> = field.hex(tagBytes);
 
 export const portField = field.integer(65_535);
 

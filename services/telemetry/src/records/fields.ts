@@ -1,15 +1,16 @@
 /**
- * Declares the fields of a record once. The declaration yields the encoder, the decoder and the largest size, in the
- * notation of PROTOCOL 1.1:
+ * Declares the fields of a record once. The declaration yields the encoder, the decoder, the largest size, and the layout
+ * in the manual, in the notation of PROTOCOL 1.1:
  *
  *     const problem = field.object({ name: field.text(64), sinceMs: field.time });
  *     const problemsKind = { name, number, summary, examples, ...codecOf(field.list(field.sized(problem), 16)) };
  */
-import { Reader, truncateText, varintBytes, Writer } from '@starling/gossip/format';
-import type { RecordKind } from './record-kind.js';
+import { fromHex, Reader, toHex, truncateText, varintBytes, Writer } from '@starling/gossip/format';
+import type { Layout, RecordKind } from './record-kind.js';
 
 export interface Field<Value> {
   readonly maxBytes: number;
+  layout(): Layout;
   write(writer: Writer, value: Value): void;
   /** Returns undefined for a value that only a later release knows. Invalid bytes make the reader fail. */
   read(reader: Reader): Value | undefined;
@@ -21,6 +22,7 @@ type Fields<Value> = { readonly [Name in keyof Value]: Field<Value[Name]> };
 function integer(max: number = Number.MAX_SAFE_INTEGER): Field<number> {
   return {
     maxBytes: varintBytes(max),
+    layout: () => ({ type: max === Number.MAX_SAFE_INTEGER ? 'varint' : `varint (0 to ${max})` }),
     write: (writer, value) => void writer.varint(Math.min(max, Math.max(0, Math.round(value) || 0))),
     read: (reader) => reader.varintUpTo(max),
   };
@@ -28,6 +30,7 @@ function integer(max: number = Number.MAX_SAFE_INTEGER): Field<number> {
 
 const boolean: Field<boolean> = {
   maxBytes: 1,
+  layout: () => ({ type: 'flag' }),
   write: (writer, value) => void writer.u8(Number(value)),
   read: (reader) => reader.u8() !== 0,
 };
@@ -36,6 +39,7 @@ const boolean: Field<boolean> = {
 function text(maxBytes: number): Field<string> {
   return {
     maxBytes: varintBytes(maxBytes) + maxBytes,
+    layout: () => ({ type: `text (at most ${maxBytes} bytes)` }),
     write: (writer, value) => void writer.text(truncateText(value, maxBytes)),
     read: (reader) => reader.text(maxBytes),
   };
@@ -45,6 +49,11 @@ function text(maxBytes: number): Field<string> {
 function oneOf<Value>(values: readonly Value[], fallback?: Value): Field<Value> {
   return {
     maxBytes: 1,
+    layout: () => {
+      const nameOf = (value: Value): string => String(value ?? '') || 'none';
+      const choices = values.map((value, index) => `${index} ${nameOf(value)}`).join(', ');
+      return { type: `u8 (${choices}${fallback === undefined ? '' : `; otherwise ${nameOf(fallback)}`})` };
+    },
     write: (writer, value) => void writer.u8(values.indexOf(value)),
     read: (reader) => values[reader.u8()] ?? fallback,
   };
@@ -54,6 +63,7 @@ function oneOf<Value>(values: readonly Value[], fallback?: Value): Field<Value> 
 function list<Item>(item: Field<Item>, maxCount: number): Field<readonly Item[]> {
   return {
     maxBytes: varintBytes(maxCount) + maxCount * item.maxBytes,
+    layout: () => prefixed(`list (at most ${maxCount}) of`, item.layout()),
     write: (writer, values) => {
       const kept = values.slice(0, maxCount);
       writer.varint(kept.length);
@@ -76,6 +86,7 @@ function object<Value>(fields: Fields<Value>): Field<Value> {
   const names = Object.keys(fields) as (keyof Value)[];
   return {
     maxBytes: names.reduce((sum, name) => sum + fields[name].maxBytes, 0),
+    layout: () => ({ type: '', parts: names.map((name) => [String(name), fields[name].layout()]) }),
     write: (writer, value) => {
       for (const name of names) fields[name].write(writer, value[name]);
     },
@@ -108,6 +119,7 @@ function mapped<Value, Wire>(
 ): Field<Value> {
   return {
     maxBytes: wire.maxBytes,
+    layout: () => wire.layout(),
     write: (writer, value) => wire.write(writer, toWire(value)),
     read: (reader) => {
       const value = wire.read(reader);
@@ -123,6 +135,7 @@ function mapped<Value, Wire>(
 function sized<Item>(item: Field<Item>): Field<Item> {
   return {
     maxBytes: varintBytes(item.maxBytes) + item.maxBytes,
+    layout: () => prefixed('blob with', item.layout()),
     write: (writer, value) => {
       const itemWriter = new Writer();
       item.write(itemWriter, value);
@@ -143,7 +156,11 @@ function sized<Item>(item: Field<Item>): Field<Item> {
  * yields `fallback`.
  */
 function appended<Value>(last: Field<Value>, fallback: Value): Field<Value> {
-  return { ...last, read: (reader) => (reader.remaining === 0 ? fallback : last.read(reader)) };
+  return {
+    ...last,
+    layout: () => prefixed('optional', last.layout()),
+    read: (reader) => (reader.remaining === 0 ? fallback : last.read(reader)),
+  };
 }
 
 /**
@@ -169,6 +186,17 @@ function extendedList<Item extends object, Name extends keyof Item>(
     .reduce((sum, name) => sum + added[name as Name][0].maxBytes, groups.length * varintBytes(maxCount));
   return {
     maxBytes: (1 + groups.length) * varintBytes(maxCount) + maxCount * (item.maxBytes + additionBytes),
+    layout: () => {
+      const additionsOf = (names: readonly Name[]): Layout => ({
+        type: `optional list (at most ${maxCount}) of`,
+        parts: [
+          ['index', integer(maxCount).layout()],
+          ...names.map((name) => [String(name), added[name][0].layout()] as const),
+        ],
+      });
+      const additions = groups.map((names) => ['additions', additionsOf(names)] as const);
+      return { type: '', parts: [['items', list(item, maxCount).layout()], ...additions] };
+    },
     write: (writer, values) => {
       list(item, maxCount).write(writer, values);
       for (const names of groups) {
@@ -201,10 +229,27 @@ function extendedList<Item extends object, Name extends keyof Item>(
   };
 }
 
+/** A Unix time in milliseconds. */
+const time: Field<number> = { ...integer(8.64e15), layout: () => ({ type: 'time' }) };
+
+/** A fixed number of bytes, whose value is their hexadecimal digits. A shorter value is filled with zeros. */
+function hex(bytes: number): Field<string> {
+  return {
+    maxBytes: bytes,
+    layout: () => ({ type: `bytes[${bytes}]` }),
+    write: (writer, digits) => void writer.bytes(fromHex(digits.padEnd(2 * bytes, '0')) ?? new Uint8Array(bytes)),
+    read: (reader) => toHex(reader.bytes(bytes)),
+  };
+}
+
+function prefixed(words: string, layout: Layout): Layout {
+  return { ...layout, type: `${words} ${layout.type}`.trim() };
+}
+
 export const field = {
   integer,
-  /** A Unix time in milliseconds. */
-  time: integer(8.64e15),
+  time,
+  hex,
   boolean,
   text,
   oneOf,
@@ -217,9 +262,12 @@ export const field = {
   extendedList,
 } as const;
 
-export function codecOf<Value>(payloadField: Field<Value>): Pick<RecordKind<Value>, 'maxBytes' | 'encode' | 'decode'> {
+type Codec<Value> = Required<Pick<RecordKind<Value>, 'maxBytes' | 'layout' | 'encode' | 'decode'>>;
+
+export function codecOf<Value>(payloadField: Field<Value>): Codec<Value> {
   return {
     maxBytes: payloadField.maxBytes,
+    layout: () => payloadField.layout(),
     encode: (value) => {
       const writer = new Writer();
       payloadField.write(writer, value);

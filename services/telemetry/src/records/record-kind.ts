@@ -24,6 +24,12 @@ export interface Shrinking<Value> {
   keep(value: Value, count: number, maxBytes: number): Value;
 }
 
+/** Describes the bytes of a field for the manual: a type, and then the named parts of that type in their order. */
+export interface Layout {
+  readonly type: string;
+  readonly parts?: readonly (readonly [name: string, layout: Layout])[];
+}
+
 /**
  * Describes one type of record that a feature publishes, and its encoding. The gossip core treats the payload as opaque
  * bytes.
@@ -69,6 +75,8 @@ export interface RecordKind<Value = unknown> {
    * @param previous the record that the value replaces, if the reader still has that record
    */
   showsFault?(value: Value, previous?: Value): boolean;
+  /** A kind has a layout if fields.ts declares its payload. The manual has the other layouts as text. */
+  layout?(): Layout;
   encode(value: Value): Uint8Array;
   /** Returns null for invalid bytes, and never throws. Ignores bytes after the last known field (PROTOCOL 4.13). */
   decode(payload: Uint8Array): Value | null;

@@ -1,6 +1,5 @@
 /** The wire format in which senders tell each other which receiver has taken which message (PROTOCOL 4.10). */
 import type { Finding } from '@starling/contract';
-import { fromHex, toHex } from '@starling/gossip/format';
 import { codecOf, type Field, field } from '@starling/telemetry/records/fields';
 import type { RecordKind } from '@starling/telemetry/records/record-kind';
 
@@ -78,12 +77,7 @@ export function receiptCounterOf(sink: string): string {
   return `to ${sink.slice(0, receiptLimits.maxSinkNameBytes)}`;
 }
 
-const keyBytes = 8;
-const key: Field<string> = {
-  maxBytes: keyBytes,
-  write: (writer, hex) => void writer.bytes(fromHex(hex) ?? new Uint8Array(keyBytes)),
-  read: (reader) => toHex(reader.bytes(keyBytes)),
-};
+const key = field.hex(8);
 
 const sink = field.object<PublishedSink>({
   name: field.text(receiptLimits.maxSinkNameBytes),

@@ -56,6 +56,7 @@ function decode(payload: Uint8Array): RuleSummaries | null {
 export const rulesKind: RecordKind<RuleSummaries> = {
   name: 'rules',
   number: 20,
+  layout: recordCodec.layout,
   priority: 'normal',
   shrinks: countingOmitted(firstItemsOf<RuleSummaries>('the summaries of some rules', 'rules')),
   summary: 'The rules of the node, and how many series each of them judges.',

@@ -147,8 +147,11 @@ const ledgerField = field.object<Required<JournalLedger>>({
   markIds: field.list(field.integer(2 ** 32 - 1), maxMarkIds),
 });
 
+const noLedger: Required<JournalLedger> = { dropped: [], markIds: [] };
+
 const journalField: Field<JournalRecord> = {
   maxBytes: releasedField.maxBytes + ledgerField.maxBytes,
+  layout: () => field.object({ journal: releasedField, ledger: field.appended(ledgerField, noLedger) }).layout(),
   write: (writer, journal) => {
     const { dropped = [], markIds = [] } = journal;
     releasedField.write(writer, journal);
@@ -157,7 +160,7 @@ const journalField: Field<JournalRecord> = {
   },
   read: (reader) => {
     const journal = releasedField.read(reader);
-    const { dropped = [], markIds = [] } = (reader.remaining > 0 && ledgerField.read(reader)) || {};
+    const { dropped, markIds } = (reader.remaining > 0 && ledgerField.read(reader)) || noLedger;
     return journal && { ...journal, ...(dropped.length > 0 && { dropped }), ...(markIds.length > 0 && { markIds }) };
   },
 };

@@ -184,6 +184,15 @@ function withCounterTags(list: EntranceList, tags: readonly (readonly number[])[
 /** The optional parts follow the list, so that an `entrances.json` without them still opens. */
 const listWithNotesField: Field<EntranceList> = {
   maxBytes: listField.maxBytes + notesField.maxBytes + pastsField.maxBytes + counterTagsField.maxBytes + 3,
+  layout: () => ({
+    type: '',
+    parts: [
+      ['list', listField.layout()],
+      [`optional, after the byte ${markers.notes}: notes`, notesField.layout()],
+      [`optional, after the notes and the byte ${markers.pasts}: pasts`, pastsField.layout()],
+      [`optional, after the byte ${markers.counterTags}: counterTags`, counterTagsField.layout()],
+    ],
+  }),
   write: (writer, list) => {
     listField.write(writer, list);
     if (list.notes !== undefined) notesField.write(writer.u8(markers.notes), list.notes);

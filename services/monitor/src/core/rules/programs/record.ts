@@ -29,6 +29,7 @@ export function programKeyOf(id: NodeId): string {
 function payloadField<Value>(kind: RecordKind<Value>): Field<Value> {
   return {
     maxBytes: 2 + kind.maxBytes,
+    layout: () => ({ type: `blob with a payload of kind ${kind.number}` }),
     write: (writer, value) => void writer.blob(kind.encode(value)),
     read: (reader) => kind.decode(reader.blob(reader.remaining)) ?? undefined,
   };
