@@ -8,7 +8,7 @@ import { Increase, isFirstEvents } from '../measuring/increase.js';
 import { machineSource, type MeasurementGaps, noGaps, type RecordedValue, type SeriesReading } from './series.js';
 
 /** A reading of a collector, or of the hook `series`. */
-interface RecorderInput extends Pick<SeriesReading, 'metric' | 'value' | 'readAtMs'> {
+interface RecorderInput extends Pick<SeriesReading, 'metric' | 'value' | 'readAtMs' | 'isOlderThanNode'> {
   readonly beganAtMs?: number;
   readonly source?: string;
   readonly sources?: readonly string[] | undefined;
@@ -129,7 +129,7 @@ function update(series: Tracked, { value, beganAtMs }: RecorderInput, nowMs: num
   return true;
 }
 
-function trackedOf(id: string, { metric, source, sources, rank }: RecorderInput): Tracked {
+function trackedOf(id: string, { metric, source, sources, rank, isOlderThanNode = false }: RecorderInput): Tracked {
   const isOfUser = rank === 'user' || rank === 'job' || rank === 'derived';
   return {
     id,
@@ -137,6 +137,7 @@ function trackedOf(id: string, { metric, source, sources, rank }: RecorderInput)
     unit: metric.type === 'counter' ? `${metric.unit}/s` : metric.unit,
     source: source ?? (isOfUser ? (sources?.[0] ?? rank) : machineSource),
     isPrivate: false,
+    isOlderThanNode,
     value: Number.NaN,
     seconds: 1,
     increase: metric.type === 'counter' ? new Increase('program') : null,

@@ -27,6 +27,8 @@ export interface SeriesReading {
   readonly isCut?: boolean;
   /** True if the counters of the source lack events at present, because a program has started or ended between two reads. */
   readonly isInterrupted?: boolean;
+  /** True if the series existed when the node started, although its source was first read a little later. */
+  readonly isOlderThanNode?: boolean;
 }
 
 /** The source of the metrics of the collectors. */
@@ -51,6 +53,7 @@ export interface RecordedValue extends MeasuredValue {
   readonly source: string;
   /** True for a series that only the rules of this node may see. */
   readonly isPrivate: boolean;
+  readonly isOlderThanNode?: boolean;
 }
 
 /** What one measurement lacks. */

@@ -75,7 +75,7 @@ export class Applications {
     const sinceMs = this.#recordedAtMs;
     this.#recordedAtMs = nowMs;
     return [...this.#byService.values()].flatMap((application) => {
-      const { stored, source, state, cutMetrics, interruptedUntilMs, risesUntilMs } = application;
+      const { stored, source, state, cutMetrics, olderSeries, interruptedUntilMs, risesUntilMs } = application;
       const isInterrupted = sinceMs < interruptedUntilMs;
       return stored.flatMap((one) => {
         const { metric } = one;
@@ -83,7 +83,8 @@ export class Applications {
         if (state === 'left' && (metric.type === 'gauge' || sinceMs >= risesUntilMs)) return [];
         const value = state === 'known' || state === 'left' ? one.read('recorder', nowMs) : undefined;
         const readAtMs = state === 'left' ? Math.min(nowMs, risesUntilMs) : nowMs;
-        return { metric, value, readAtMs, source, isCut: cutMetrics.has(metric.name), isInterrupted };
+        const isCut = cutMetrics.has(metric.name);
+        return { metric, value, readAtMs, source, isCut, isInterrupted, isOlderThanNode: olderSeries.has(one) };
       });
     });
   }
@@ -122,6 +123,8 @@ class Application {
   series: readonly CombinedSeries[] = [];
   /** The series of the replicas that the recorder gets. */
   stored: readonly ReplicaSeries[] = [];
+  /** The series that the node has found when it first looked. */
+  olderSeries: ReadonlySet<ReplicaSeries> = new Set();
   /** The names of the ready replicas that have failed for longer than any deployment. */
   lostReplicas: ReadonlySet<string> = new Set();
   /** The names of the metrics of which some series are left out. */
@@ -135,6 +138,7 @@ class Application {
   risesUntilMs = Number.NEGATIVE_INFINITY;
   /** The ids of the replicas whose counters the last round has followed; null until an older application answers. */
   #followedIds: string | null;
+  #isFirstRoundOfNode: boolean;
   readonly #names: SeriesNames;
   /** The replicas by their ids, oldest first. */
   readonly #replicas = new Map<string, Replica>();
@@ -142,6 +146,7 @@ class Application {
   /** @param isOlder true if the application has run before the node started */
   constructor(service: string, labelSecret: Uint8Array, isOlder: boolean) {
     this.#followedIds = isOlder ? null : '';
+    this.#isFirstRoundOfNode = isOlder;
     this.#names = new SeriesNames(service, labelSecret);
     this.source = applicationSource(service);
   }
@@ -171,6 +176,8 @@ class Application {
       obstacle?.reason === 'app-metrics-unreadable' && failedMs(replica, nowMs) < startupMs ? [] : (obstacle ?? []),
     );
     if (results.some(({ samples }) => samples !== null)) obstacles.push(...this.#takeSamples(results, share, nowMs));
+    if (this.#isFirstRoundOfNode) this.olderSeries = new Set(this.stored);
+    this.#isFirstRoundOfNode = false;
     // A name that is still absent is harmless, and must not hide another obstacle.
     this.obstacle = obstacles.find(({ reason }) => reason !== 'app-metrics-absent') ?? obstacles[0] ?? null;
   }

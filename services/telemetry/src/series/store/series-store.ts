@@ -235,8 +235,7 @@ export class SeriesStore {
       return this.#refuse(recorded, this.#refusal ?? 'long-labels');
     }
     for (const file of this.#files.values())
-      if (file.slots.includes(undefined))
-        return this.#register(file, file.assign(file.slots.indexOf(undefined), definition));
+      if (file.slots.includes(undefined)) return this.#assignFreeSlot(file, definition, recorded);
     if (this.#files.size < this.#maxFiles && nowMs >= this.#addFileAtMs) {
       this.#isAddingFile = true;
       this.#work = this.#work.then(() => this.#addFile(nowMs)).then(() => this.#admitWaiting(nowMs));
@@ -248,6 +247,12 @@ export class SeriesStore {
     for (const [other, untilMs] of this.#refusedUntilMs) if (untilMs <= nowMs) this.#refusedUntilMs.delete(other);
     this.#refusedUntilMs.set(recorded.source, nowMs + retryMs);
     return this.#refuse(recorded, refusal);
+  }
+
+  #assignFreeSlot(file: SeriesFile, definition: SeriesDefinition, { isOlderThanNode }: RecordedValue): StoredSeries {
+    const entry = file.assign(file.slots.indexOf(undefined), definition);
+    if (isOlderThanNode === true) file.addPresence(entry, Number.POSITIVE_INFINITY);
+    return this.#register(file, entry);
   }
 
   /** Stores the values that have waited for a file at once, because a sum without them would be too low. */
