@@ -220,6 +220,24 @@ describe('a streamed exposition', () => {
     expect(await ask('/long')).toMatchObject({ status: 200, text: piece });
   });
 
+  it('ends no prompt reader that waits for the compression', async () => {
+    const limits = { maxExpositions: 1, slowReaderGraceMs: 1, expositionDeadlineMs: 600_000 };
+    // The kernel takes these few compressed bytes at once, so the reader is never slow.
+    await open({ streamedExposition: { path: '/long', pieces: () => Array(500).fill(piece) }, limits });
+    const answers = await Promise.all([1, 2, 3].map(() => askRaw('/long', 'gzip')));
+    expect(answers.map(({ body }) => gunzipSync(body).length)).toEqual([1, 2, 3].map(() => 500 * piece.length));
+  });
+
+  it('is not ended by idle connections from the address of its reader', async () => {
+    await open({ streamedExposition: { path: '/long', pieces: () => Array(2_000).fill(piece) } });
+    const response = await new Promise<http.IncomingMessage>((resolve) =>
+      http.get({ host, port: port(), path: '/long', agent: false }, resolve),
+    );
+    const idle = Array.from({ length: metricsPortLimits.maxConnections + 1 }, () => connect().resume());
+    await Promise.race(idle.map((client) => new Promise((resolve) => client.once('close', resolve))));
+    expect(await buffer(response)).toHaveLength(2_000 * piece.length);
+  });
+
   it('lets a scrape wait for a place, but not beyond its own timeout', async () => {
     let scrapes = 0;
     const limits = { maxExpositions: 1, slowReaderGraceMs: 600_000 };

@@ -10,12 +10,12 @@ import { chunksInSlices, type HostPort } from '@starling/runtime';
 import { ConnectionLimiter } from './connection-limiter.js';
 import { checkLoopbackHost, checkRepeatedHeaders } from './host-check.js';
 import { createLimitedServer, listenOn } from './limited-server.js';
-import { ReaderPool } from './reader-pool.js';
+import { type Place, ReaderPool } from './reader-pool.js';
 
 export const metricsPortLimits = {
   maxBodyBytes: 1_024,
   maxHeaderBytes: 8_192,
-  /** Beyond this number, `selectVictim` chooses a connection to close. */
+  /** Limits the connections without a request, and also those with a request. See `ConnectionLimiter`. */
   maxConnections: 32,
   requestTimeoutMs: 10_000,
   idleTimeoutMs: 10_000,
@@ -64,6 +64,7 @@ interface Answer {
   readonly type?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body: string | Readable;
+  readonly place?: Place;
 }
 
 type Route = (request: IncomingMessage) => Answer | Promise<Answer>;
@@ -84,11 +85,13 @@ export async function openMetricsPort(options: MetricsPortOptions): Promise<Metr
     return { status: 404, body: `Available paths: ${[...routes.keys()].join(', ')}\n` };
   };
   const server = createLimitedServer(limits, null, (request, response) => {
+    connections.admit(request.socket);
     void answer(request)
       .catch(answerOfError)
       .then((result) => send(result, request, response));
   });
-  const connections = new ConnectionLimiter(server, { maxPending: limits.maxConnections, maxAdmitted: 0 });
+  const { maxConnections } = limits;
+  const connections = new ConnectionLimiter(server, { maxPending: maxConnections, maxAdmitted: maxConnections });
   return {
     address: await listenOn(server, options.listen),
     close: () => {
@@ -142,7 +145,7 @@ function urlOf(request: IncomingMessage): URL {
 
 /** Compresses responses for clients that accept gzip, as Prometheus does: an exposition shrinks to less than a tenth. */
 function send(answer: Answer, request: IncomingMessage, response: ServerResponse): void {
-  const { status = 200, type = 'text/plain; charset=utf-8', headers, body } = answer;
+  const { status = 200, type = 'text/plain; charset=utf-8', headers, body, place } = answer;
   const accepted = String(request.headers['accept-encoding'] ?? '');
   const isCompressed = status === 200 && /(?:^|,)\s*gzip\s*(?:,|$|;(?!\s*q=0(?:\.0*)?\s*(?:,|$)))/.test(accepted);
   response.writeHead(status, {
@@ -153,8 +156,11 @@ function send(answer: Answer, request: IncomingMessage, response: ServerResponse
     ...(!isCompressed && typeof body === 'string' && { 'content-length': Buffer.byteLength(body) }),
   });
   const source = typeof body === 'string' ? Readable.from([body]) : body;
+  const compression = isCompressed ? [createGzip()] : [];
+  // The source also waits for the compression, which is not the reader's fault.
+  place?.watch(compression[0] ?? source);
   // An error of the body closes the connection, so that the client does not take a part for the whole.
-  pipeline([source, ...(isCompressed ? [createGzip()] : []), response], () => undefined);
+  pipeline([source, ...compression, response], () => undefined);
 }
 
 function streamedRoute(pieces: (client: string) => Iterable<string>, type: string, limits: Limits): Route {
@@ -171,7 +177,6 @@ function streamedRoute(pieces: (client: string) => Iterable<string>, type: strin
       return { status: 503, headers: { 'retry-after': '1' }, body: 'Too many scrapes of this path are in progress\n' };
     }
     const body = Readable.from(chunksInSlices(pieces(request.socket.remoteAddress ?? ''), limits.chunkLength));
-    place.watch(body.once('close', place.leave));
-    return { type, body: addAbortSignal(deadline, body) };
+    return { type, body: addAbortSignal(deadline, body.once('close', place.leave)), place };
   };
 }

@@ -12,7 +12,7 @@ export interface ReaderPoolLimits {
 }
 
 export interface Place {
-  /** Names the answer, which must be piped to its reader. The pool may destroy the answer. */
+  /** Names the answer, which must be piped directly to its reader. The pool may destroy the answer. */
   readonly watch: (answer: Readable) => void;
   /** Further calls have no effect. */
   readonly leave: () => void;
@@ -62,7 +62,9 @@ export class ReaderPool {
 
   #takePlace(): Place {
     const place: Place = {
-      watch: (answer) => void this.#watched.set(place, { answer, waitedMs: pausedTimeOf(answer) }),
+      watch: (answer) => {
+        if (this.#taken.has(place)) this.#watched.set(place, { answer, waitedMs: pausedTimeOf(answer) });
+      },
       leave: () => {
         this.#free(place);
         this.#serveWaiting();
