@@ -6,7 +6,7 @@ import { paths, type PolicyResponse, ProblemError } from '@starling/contract';
 import { identityOf, RememberedResults } from '@starling/http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { askEditor, hasEditor } from './editor-client.js';
-import { idempotencyHeaderOf, querystring, send } from './proxy.js';
+import { ask, idempotencyHeaderOf, passOn, querystring } from './proxy.js';
 import type { Target } from './target.js';
 
 const schema = {
@@ -28,13 +28,13 @@ export function addPolicyEdits(
   // An edit reads the policy only after the node has taken the edit before it. Otherwise the node would refuse one of the two.
   let previous: Promise<unknown> = Promise.resolve();
   let waiting = 0;
-  const inTurn = async (work: () => Promise<unknown>): Promise<void> => {
+  const inTurn = async <Result>(work: () => Promise<Result>): Promise<Result> => {
     if (waiting >= maxWaitingEdits)
       throw new ProblemError('policy-rejected', 'Too many edits are waiting. Nothing was changed, so try again.');
     waiting += 1;
     const done = previous.then(work).finally(() => (waiting -= 1));
     previous = done.catch(() => undefined);
-    await done;
+    return done;
   };
   app.post<{ Querystring: { readonly edit?: string } }>(paths.policyEdits, { schema }, async (request, reply) => {
     if (!hasEditor(socketPath))
@@ -45,12 +45,13 @@ export function addPolicyEdits(
     const target = targetOf(request);
     const { edit = '{}' } = request.query;
     const identity = identityOf(request.headers, paths.policyEdits, { edit });
-    await inTurn(async () => {
+    // The turn ends with the node's answer, so a client that reads slowly delays no other edit.
+    const answer = await inTurn(async () => {
       const query = await signedEdits.once(identity, () => signEdit(socketPath, target, edit));
-      if (query === null) return send(target, paths.policy, 'GET', reply);
-      return send(target, `${paths.policy}?${query.toString()}`, 'POST', reply, idempotencyHeaderOf(request));
+      if (query === null) return ask(target, paths.policy, 'GET');
+      return ask(target, `${paths.policy}?${query.toString()}`, 'POST', idempotencyHeaderOf(request));
     });
-    return reply;
+    return passOn(answer, reply);
   });
 }
 

@@ -88,14 +88,24 @@ export function idempotencyHeaderOf({ headers }: FastifyRequest): Record<string,
   return key === undefined ? {} : { [idempotencyKeyHeader]: `"${key}"` };
 }
 
-/** Sends a request to a node, and passes the node's answer on. */
-export async function send(
+/** Sends a request to a node, and passes the node's answer on. Resolves when the client has taken the answer. */
+async function send(
   target: Target,
   path: string,
   method: 'GET' | 'POST',
   reply: FastifyReply,
   headers: Readonly<Record<string, string>> = {},
 ): Promise<FastifyReply> {
+  return passOn(await ask(target, path, method, headers), reply);
+}
+
+/** Resolves when the node has begun an answer that concerns the client. @throws ProblemError */
+export async function ask(
+  target: Target,
+  path: string,
+  method: 'GET' | 'POST',
+  headers: Readonly<Record<string, string>> = {},
+): Promise<IncomingMessage> {
   const timeoutMs = method === 'POST' ? gatewayLimits.actionTimeoutMs : undefined;
   const answer: IncomingMessage = await target.request(path, method, timeoutMs, headers).catch((error: Error) => {
     const reason = `${target.name}: ${connectionErrorReason(error)}`;
@@ -116,6 +126,11 @@ export async function send(
         : `${target.name} answered with status ${status}.`,
     );
   }
+  return answer;
+}
+
+export function passOn(answer: IncomingMessage, reply: FastifyReply): FastifyReply {
+  const { statusCode: status = 0 } = answer;
   // A node can choose between two harmless types, and can never make a browser render its answer.
   const successType =
     answer.headers['content-type'] === csvMediaType ? csvMediaType : 'application/json; charset=utf-8';
