@@ -1,7 +1,10 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { fetchTrust, forgetNode, noAnswerText } from './rest.js';
 
-afterEach(() => vi.unstubAllGlobals());
+afterEach(() => {
+  vi.unstubAllGlobals();
+  vi.useRealTimers();
+});
 
 function answerWith(body: BodyInit): void {
   vi.stubGlobal('fetch', () => Promise.resolve(new Response(body)));
@@ -10,6 +13,27 @@ function answerWith(body: BodyInit): void {
 it('reports that the gateway does not answer if the timeout ends while the body arrives', async () => {
   answerWith(new ReadableStream({ start: (controller) => controller.error(new DOMException('', 'TimeoutError')) }));
   await expect(fetchTrust()).rejects.toThrow(noAnswerText);
+});
+
+it.each([
+  ['waits for a slow body', 7_000, 'true'],
+  ['gives up a body that pauses too long', 9_000, noAnswerText],
+])('%s', async (_, pauseMs, expected) => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  vi.stubGlobal('fetch', (_url: string, { signal }: RequestInit) => {
+    const start = (body: ReadableStreamDefaultController): void => {
+      const timers = [...'true'].map((letter, i) => setTimeout(() => body.enqueue(Buffer.from(letter)), i * pauseMs));
+      timers.push(setTimeout(() => body.close(), 3 * pauseMs));
+      signal?.addEventListener('abort', () => {
+        timers.forEach(clearTimeout);
+        body.error(signal.reason);
+      });
+    };
+    return Promise.resolve(new Response(new ReadableStream({ start })));
+  });
+  const outcome = fetchTrust().then(JSON.stringify, ({ message }: Error) => message);
+  await vi.advanceTimersByTimeAsync(4 * pauseMs);
+  expect(await outcome).toBe(expected);
 });
 
 it('names the proxy if the answer is not JSON', async () => {

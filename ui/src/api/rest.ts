@@ -46,6 +46,7 @@ import {
 } from '@starling/contract';
 import { useStorage } from '@vueuse/core';
 
+/** The longest silence of the gateway. A large answer may take longer on a slow link. */
 const timeoutMs = 8_000;
 /** A test message waits for the answers of its receivers. */
 const actionTimeoutMs = 30_000;
@@ -138,6 +139,13 @@ export async function request<T>(
 async function exchange<T>(url: string, method: string, headers: Readonly<Record<string, string>>): Promise<T> {
   let response: Response;
   let text: string;
+  const silence = new AbortController();
+  let timer = setTimeout(() => silence.abort(), method === 'POST' ? actionTimeoutMs : timeoutMs);
+  const noteProgress = (chunk: Uint8Array, passed: TransformStreamDefaultController<Uint8Array>): void => {
+    clearTimeout(timer);
+    timer = setTimeout(() => silence.abort(), timeoutMs);
+    passed.enqueue(chunk);
+  };
   try {
     response = await fetch(url, {
       method,
@@ -149,11 +157,13 @@ async function exchange<T>(url: string, method: string, headers: Readonly<Record
         ...headers,
       },
       redirect: 'manual',
-      signal: AbortSignal.timeout(method === 'POST' ? actionTimeoutMs : timeoutMs),
+      signal: silence.signal,
     });
-    text = await response.text();
+    text = await new Response(response.body?.pipeThrough(new TransformStream({ transform: noteProgress }))).text();
   } catch (cause) {
     throw new GatewayApiError(noAnswerText, { cause });
+  } finally {
+    clearTimeout(timer);
   }
   const streamKey = response.headers.get(streamKeyHeader);
   if (streamKey !== null) streamKeyField.key = streamKey;
