@@ -90,3 +90,19 @@ it('a killed database has one report with its chain, changes, messages and notes
     expect(markdown).toMatch(/It was .*lb-1: \(has withdrawn a note\)/s);
   }
 });
+
+it('a repeated request adds no second note, although its note has replaced an entry of a full list', async () => {
+  const fleet = await Fleet.start({ warmUp: '4m', machines: [{ name: 'db-1' }, { name: 'db-2' }] });
+  fleet.machine('db-2').cutPower();
+  await fleet.run('1m');
+  const id = fleet.findings()[0]?.incident ?? '';
+  const add = (text: string, writeId?: string) =>
+    fleet.api('addIncidentNote', { params: { id }, query: { text: text.padEnd(1_000, '.') }, from: 'db-1', writeId });
+  for (let count = 0; count < 16; count++) {
+    await add(`note ${count}`);
+    await fleet.run('40s');
+  }
+  const first = await add('last', '0000abcd');
+  await fleet.run('5s');
+  expect((await add('last', '0000abcd')).note).toEqual(first.note);
+});

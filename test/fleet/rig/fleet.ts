@@ -47,6 +47,8 @@ export interface Message {
 
 export interface ApiRequest {
   readonly person?: Person;
+  /** The id by which a handler recognises a repeated request. */
+  readonly writeId?: string | undefined;
   readonly params?: Readonly<Record<string, string>>;
   readonly query?: Readonly<Record<string, string>>;
   /** The machine whose node answers. The default is the first machine whose node runs. */
@@ -218,10 +220,12 @@ export class Fleet {
   }
 
   #request(id: keyof RouteHandlers, request: ApiRequest): Promise<unknown> {
-    const { params = {}, query = {}, from, isHealthCheck, person } = request;
+    const { params = {}, query = {}, from, isHealthCheck, person, writeId } = request;
     return this.#inNode(from, async ({ node }) => {
       if (isHealthCheck !== true) node.api?.onRead?.();
-      return JSON.parse(await node.answer(id, { params, query, ...(person && { person }) })) as unknown;
+      return JSON.parse(
+        await node.answer(id, { params, query, ...(person && { person }), ...(writeId && { writeId }) }),
+      ) as unknown;
     });
   }
 

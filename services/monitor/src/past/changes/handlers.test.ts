@@ -26,8 +26,8 @@ const context = contextOf({
     record: <Value>(kind: unknown, node: string) => (kind === journalKind ? journals[node] : undefined) as Value,
   },
 });
-const handlers = changeHandlers({ ...context, graph: unused }, (mark) => {
-  journals['a'] = journalOf(...(journals['a']?.changes ?? []), mark);
+const handlers = changeHandlers({ ...context, graph: unused }, (mark, id) => {
+  journals['a'] = { ...journalOf(...(journals['a']?.changes ?? []), mark), markIds: id === undefined ? [] : [id] };
   return Promise.resolve();
 });
 const list = async (query: { from?: string; node?: string }): Promise<string[]> =>
@@ -56,6 +56,15 @@ it('lists a mark of the network for every machine, and a mark of one machine onl
   await mark({ text: 'new pg_hba.conf', node: 'db-1' });
   expect(await list({ node: 'db-1' })).toEqual([': "deploy 42" was marked', 'db-1: "new pg_hba.conf" was marked']);
   expect(await list({ node: 'old' })).toEqual([': "deploy 42" was marked']);
+});
+
+it('saves a copy of a repeated mark that another node has taken, and lists that mark once', async () => {
+  const taken = makeChange('mark', nowMs - 5_000, 'deploy 42');
+  journals = { a: journalOf(), b: { ...journalOf(taken), markIds: [7] } };
+  for (let count = 0; count < 2; count++)
+    await handlers.addMark({ params: {}, query: { text: 'deploy 42' }, writeId: '00000007' });
+  expect(journals['a']?.changes).toEqual([taken]);
+  expect(await list({})).toEqual([': "deploy 42" was marked']);
 });
 
 it.each([

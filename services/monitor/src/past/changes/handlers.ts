@@ -49,7 +49,9 @@ export function changeHandlers(
       const mark = makeChange('mark', clock.now().wallMs, readMarkText(text), machine?.name);
       const id = writeId === undefined ? undefined : Number.parseInt(writeId, 16);
       const earlier = id === undefined ? undefined : earlierMark(view, id, mark);
-      if (earlier === undefined) addMark(mark, id);
+      // The node that took the mark may have failed to save it, so this node confirms only its own copy.
+      const isKept = id !== undefined && view.record(journalKind, self.id)?.markIds?.includes(id) === true;
+      if (earlier === undefined || !isKept) addMark({ ...mark, atMs: earlier?.atMs ?? mark.atMs }, id);
       return answerOf(view, [{ ...mark, signer: self.id, ...earlier, node: machine?.id ?? null }]);
     },
   };

@@ -72,10 +72,12 @@ export class NetworkChanges {
   #select(signers: readonly NodeStatus[], isWanted: (change: JournalEntry, atMs: number) => boolean): PlacedChange[] {
     const { nodes, record } = this.#view;
     const placed: PlacedChange[] = [];
+    const isCopy = findCopiesOfMarks();
     for (const { id, clockOffsetSeconds = 0 } of signers)
       for (const change of record(journalKind, id)?.changes ?? []) {
         const atMs = change.atMs - 1_000 * clockOffsetSeconds;
         if (!overlaps(change, this.#fromMs, this.#toMs, atMs) || !isWanted(change, atMs)) continue;
+        if (isMark(change) && isCopy(change, id)) continue;
         // List the fields one by one. In Node.js 20, `{ ...change, node }` is many times slower.
         const { type, subject, detail, others, former, units, transition } = change;
         const endMs = atMs + durationOf(change);
@@ -88,6 +90,16 @@ export class NetworkChanges {
       }
     return placed;
   }
+}
+
+/** Returns a test for a mark that another node has already given. A repeated request leaves such a copy at each node. */
+function findCopiesOfMarks(): (mark: JournalEntry, signer: NodeId) => boolean {
+  const firstSigners = new Map<string, NodeId>();
+  return ({ atMs, subject, detail }, signer) => {
+    const key = `${atMs} ${detail} ${subject}`;
+    if (!firstSigners.has(key)) firstSigners.set(key, signer);
+    return firstSigners.get(key) !== signer;
+  };
 }
 
 function withShiftedStart(change: JournalEntry, atMs: number): JournalEntry {

@@ -10,7 +10,7 @@ import type { Needs } from '../../core/feature/needs.js';
 import { majorityClockOf, replicateMemberEntries } from '@starling/telemetry/replicated/member-entries';
 import { fittingNotes, type Note, notesFile } from './kept.js';
 import { noteIdOf, withoutWithdrawn } from './note-ids.js';
-import { encodeNote, incidentNotesKind, noteLifetimeMs, noteOfEntry } from './record.js';
+import { encodeNote, incidentNotesKind, noteLifetimeMs, noteOfEntry, writeIdOf } from './record.js';
 
 /** All running nodes have copied a note after this time, so a new note may take its place in a full list. */
 const spreadingMs = 5 * 60_000;
@@ -42,7 +42,9 @@ export async function openNotes(ownContext: FeatureContext & Needs<'isRevoked' |
   return {
     all: () => notes,
     add: (draft, writeId = randomBytes(4).toString('hex')) => {
-      const [earlier] = replica.entries().flatMap((entry) => (entry.key === writeId ? (noteOfEntry(entry) ?? []) : []));
+      const [earlier] = replica
+        .entries()
+        .flatMap((entry) => (writeIdOf(entry) === writeId ? (noteOfEntry(entry) ?? []) : []));
       if (earlier !== undefined) return earlier;
       const atMs = Math.floor(clock.now().wallMs);
       const note = { ...draft, text: readNoteText(draft.text), atMs, signer: self.id };
@@ -58,7 +60,8 @@ export async function openNotes(ownContext: FeatureContext & Needs<'isRevoked' |
         ...spread.sort((a, b) => a.version - b.version).map(({ key }) => key),
       ];
       for (const key of keys) {
-        const rejection = replica.put({ key, expiresAtMs: atMs + noteLifetimeMs, value: encodeNote(note) }, self);
+        const value = encodeNote(note, key === writeId ? undefined : writeId);
+        const rejection = replica.put({ key, expiresAtMs: atMs + noteLifetimeMs, value }, self);
         if (rejection === null) return note;
         if (rejection !== 'full')
           throw new ProblemError('note-rejected', `${rejection}: check the clock of ${self.name}.`);

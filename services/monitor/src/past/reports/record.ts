@@ -32,11 +32,20 @@ const noteFields = {
   source: field.oneOf(personSources),
 };
 const noteCodec = codecOf(field.object(noteFields));
-const withdrawalCodec = codecOf(field.object({ ...noteFields, withdraws: field.text(32) }));
+const withdrawalFields = { ...noteFields, withdraws: field.text(32) };
+const withdrawalCodec = codecOf(field.object(withdrawalFields));
+const identifiedCodec = codecOf(field.object({ ...withdrawalFields, writeId: field.text(8) }));
 
-export function encodeNote({ person, withdraws, ...note }: Note): Uint8Array {
+/** @param writeId the id of the request, if the key of the entry is another text */
+export function encodeNote({ person, withdraws, ...note }: Note, writeId?: string): Uint8Array {
   const fields = { ...note, person: person?.name ?? '', source: person?.source ?? 'browser' };
+  if (writeId !== undefined) return identifiedCodec.encode({ ...fields, withdraws: withdraws ?? '', writeId });
   return withdraws === undefined ? noteCodec.encode(fields) : withdrawalCodec.encode({ ...fields, withdraws });
+}
+
+/** Returns the id of the request that has added the entry. */
+export function writeIdOf({ key, value }: Pick<ReplicatedEntry, 'key' | 'value'>): string {
+  return identifiedCodec.decode(value)?.writeId ?? key;
 }
 
 export function decodeNote(bytes: Uint8Array): Note | null {
