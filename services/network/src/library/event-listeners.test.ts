@@ -10,9 +10,9 @@ function openListeners() {
     (id) => ({ id, name: id, labels: {}, state: 'alive' }),
     ({ message }) => errors.push(message),
   );
-  const receive = (topic: string, byte: number, bytes = 1): Promise<void> => {
+  const receive = (topic: string, byte: number, bytes = 1, origin = 'a'): Promise<void> => {
     const batch = encodeBatch({ number: 1, sinceFirstMs: 0 }, [{ topic, value: new Uint8Array(bytes).fill(byte) }]);
-    listeners.onEvent({ type: 'events-received', origin: 'a', batch });
+    listeners.onEvent({ type: 'events-received', origin, batch });
     return setImmediate();
   };
   const follow = (topic: string, act: (event: Broadcast) => unknown = () => undefined) => {
@@ -57,6 +57,18 @@ it('a slow listener gets what fits in its queue and then one gap, and delays no 
   await setImmediate();
   await receive('heat', 2);
   expect(slow.seen).toEqual([...Array.from({ length: 1 + 512 }, () => 1), 'gap of a', 2]);
+});
+
+it('a sender that floods a slow listener displaces no event of another sender', async () => {
+  const { receive, follow } = openListeners();
+  let release = (): void => undefined;
+  const blocked = new Promise<void>((resolve) => (release = resolve));
+  const { seen } = follow('heat', () => blocked);
+  for (let index = 0; index < 2_000; index++) await receive('heat', 1, 8_192);
+  await receive('heat', 2, 8_192, 'b');
+  release();
+  await setImmediate();
+  expect(seen.slice(-2)).toEqual(['gap of a', 2]);
 });
 
 it('a listener that throws, rejects or changes its value harms no other call', async () => {

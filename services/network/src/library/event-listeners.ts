@@ -11,8 +11,13 @@ import { checkTopic } from './own-topics.js';
 type Listener = Parameters<Network['onBroadcast']>[1];
 type GapListener = Parameters<Network['onBroadcast']>[2];
 
-/** Limits of the events that wait for one listener. The count exceeds what one message of a peer can bring. */
-const maxQueued = { events: 50_000, bytes: 4_194_304 } as const;
+/** Limits of the events that wait for one listener. Half of the count exceeds what one message of a peer can bring. */
+const maxQueued = { events: 100_000, bytes: 8_388_608 } as const;
+
+interface Amount {
+  events: number;
+  bytes: number;
+}
 
 class ListenerQueue {
   readonly topic: string;
@@ -22,8 +27,8 @@ class ListenerQueue {
   #waiting: (Broadcast | Gap)[] = [];
   /** The origins whose last entry in `#waiting` is a gap. */
   readonly #gaps = new Set<NodeId>();
-  #events = 0;
-  #bytes = 0;
+  readonly #queued: Amount = { events: 0, bytes: 0 };
+  readonly #queuedByOrigin = new Map<NodeId, Amount>();
   #state: 'idle' | 'delivering' | 'ended' = 'idle';
 
   constructor(topic: string, listener: Listener, onGap: GapListener, onError: ErrorListener) {
@@ -34,9 +39,12 @@ class ListenerQueue {
   }
 
   addEvent(origin: Member, value: Uint8Array): void {
-    if (this.#events >= maxQueued.events || this.#bytes + value.length > maxQueued.bytes) return this.addGap(origin);
-    this.#events += 1;
-    this.#bytes += value.length;
+    // An origin leaves as much room as it takes, so a flood displaces no event of another origin.
+    const own = this.#queuedByOrigin.get(origin.id) ?? { events: 0, bytes: 0 };
+    const { events, bytes } = this.#queued;
+    if (events + own.events >= maxQueued.events || bytes + own.bytes + 2 * value.length > maxQueued.bytes)
+      return this.addGap(origin);
+    this.#count(origin.id, 1, value.length);
     this.#gaps.delete(origin.id);
     // The listener gets a copy, because a changed byte would damage the signed bundle that this member relays.
     this.#add({ origin, value: new Uint8Array(value) });
@@ -82,9 +90,18 @@ class ListenerQueue {
   #call(entry: Broadcast | Gap): unknown {
     const origin = copyOf(entry.origin);
     if (!('value' in entry)) return this.#onGap({ origin });
-    this.#events -= 1;
-    this.#bytes -= entry.value.length;
+    this.#count(origin.id, -1, -entry.value.length);
     return this.#listener({ origin, value: entry.value });
+  }
+
+  #count(origin: NodeId, events: number, bytes: number): void {
+    const own = this.#queuedByOrigin.get(origin) ?? { events: 0, bytes: 0 };
+    for (const amount of [own, this.#queued]) {
+      amount.events += events;
+      amount.bytes += bytes;
+    }
+    if (own.events === 0) this.#queuedByOrigin.delete(origin);
+    else this.#queuedByOrigin.set(origin, own);
   }
 }
 
