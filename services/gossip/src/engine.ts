@@ -2,6 +2,7 @@
  * The protocol as a state machine: an input goes in, a list of outputs comes out. The engine only dispatches; the rules are in
  * the parts that `parts.ts` connects.
  */
+import { forgetPressure } from './admission/program-limits.js';
 import type { EngineConfig } from './config.js';
 import { bundlesWithLiveSample } from './dissemination/live-samples.js';
 import { compareViews, runDueTimers } from './due-timers.js';
@@ -180,6 +181,7 @@ function dispatch(parts: Parts, input: Input): void {
     case 'credential-verified':
       return parts.context.requests.resolve(input);
     case 'stalled':
+      forgetPressure(parts.context);
       return parts.detector.onStalled(input.milliseconds);
     case 'lagged':
       return parts.context.slowdown.onLagged(parts.context.nowMs, parts.context.presentCount);

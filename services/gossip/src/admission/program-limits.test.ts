@@ -72,3 +72,18 @@ it('a program that sends as much as the library allows is neither refused nor na
   }
   expect([named(), refused()]).toEqual([[], []]);
 });
+
+it('a member that keeps stalling names no honest program', () => {
+  const { rig, send, named } = setUp();
+  const intervalMs = (2 * 1.25 * 1_000 * 16_000) / limits.programBytesPerSecond;
+  const sendBoth = (): void => [first, second].forEach((key) => send(key, topicChangesKind, 15_880));
+  for (let round = 0; round < 5; round++) {
+    rig.advance(42 * intervalMs);
+    rig.feed({ type: 'stalled', milliseconds: 42 * intervalMs });
+    for (let step = 0; step < 59; step++) {
+      if (step >= 42) rig.advance(intervalMs);
+      sendBoth();
+    }
+  }
+  expect(named()).toEqual([]);
+});

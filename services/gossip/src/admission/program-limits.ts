@@ -59,6 +59,11 @@ export function isTooBusyForRepair({ account }: Origin, { programBudget, nowMs }
   return account !== null && programBudget.usage(account, nowMs) > maxRepairUsage;
 }
 
+/** After an own stall, the bundles of an honest sender arrive together, so the pressure so far says nothing about it. */
+export function forgetPressure({ origins }: Context): void {
+  for (const { account } of origins.all()) if (account !== null) account.pressedAtMs = Number.NEGATIVE_INFINITY;
+}
+
 function notePressure(origin: Origin, account: ProgramAccount, context: Context): void {
   const { nowMs } = context;
   if (nowMs - account.pressedAtMs > limits.overBudgetMs / 2) account.pressedSinceMs = nowMs;

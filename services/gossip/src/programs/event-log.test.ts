@@ -68,6 +68,16 @@ it('a relay cannot hide a batch by a false age', () => {
   expect(seen()).toEqual([1, 2, 3]);
 });
 
+it('a relay that gives a false age to the first batch of a settled member causes a gap', () => {
+  const { rig, push, pushBatch, seen } = setUp();
+  rig.advance(limits.eventLogMs);
+  push(1, introduction);
+  push(9, [sampleRecord()]);
+  pushBatch(2, { ageMs: 60_000 });
+  for (const number of [1, 2, 3]) pushBatch(number);
+  expect(seen()).toEqual(['gap', 3]);
+});
+
 it.each([
   ['a crash', null, [1, 'gap']],
   ['a farewell that follows a lost batch', 2, [1, 'gap']],

@@ -70,6 +70,10 @@ export class EventLog {
     const run = known !== undefined && known.incarnation >= bundle.incarnation ? known : this.#beginRun(bundle, known);
     if (run.incarnation !== bundle.incarnation) return;
     const isOld = isRestored || (!run.hasPassedAny && stored.createdAtMs < this.#startedAtMs);
+    // The old batches arrive soon after the start. Later, the age may be the lie of a relay.
+    const isLate = !isRestored && this.#context.nowMs > this.#startedAtMs + limits.eventLogMs;
+    const lastNumber = header?.number ?? finalCount;
+    if (isOld && isLate && run.lacks(lastNumber)) run.reportGap();
     if (header !== null && isOld) run.skip(header.number, bundle.sequence);
     else if (header !== null) this.#add(run, header, stored);
     if (header !== null && !isRestored) run.isAnchored = true;
