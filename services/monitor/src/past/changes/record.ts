@@ -117,7 +117,7 @@ type AddedField = 'endMs' | 'former' | 'units' | 'transition';
 const releasedField = field.object<Omit<JournalRecord, keyof JournalLedger>>({
   // The other bits of this byte are left to later releases.
   isObserving: field.mapped(
-    { ...field.integer(127), read: (reader) => reader.u8() },
+    { ...field.integer(127), layout: () => ({ type: 'u8' }), read: (reader) => reader.u8() },
     Number,
     (bits) => (bits & 1) === 1,
   ),

@@ -187,7 +187,7 @@ const listWithNotesField: Field<EntranceList> = {
   layout: () => ({
     type: '',
     parts: [
-      ['list', listField.layout()],
+      ['declared', listField.layout()],
       [`optional, after the byte ${markers.notes}: notes`, notesField.layout()],
       [`optional, after the notes and the byte ${markers.pasts}: pasts`, pastsField.layout()],
       [`optional, after the byte ${markers.counterTags}: counterTags`, counterTagsField.layout()],
