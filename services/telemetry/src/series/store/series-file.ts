@@ -44,6 +44,8 @@ export class SeriesFile {
   readonly #unsavedEntries = new Map<number, Uint8Array>();
   /** The sequence of the open minute. */
   #sequence = 1;
+  /** The time of the open minute before the node started. Null until the first measurement. */
+  #leadMs: number | null = null;
 
   constructor(file: BlockFile) {
     this.#file = file;
@@ -126,14 +128,20 @@ export class SeriesFile {
   /**
    * Counts `seconds` of measuring in the given minute, which is a Unix time divided by a minute.
    * @param surveyedSeconds the time for which this measurement tells which series exist
+   * @param offsetMs the time from the start of the minute to this measurement
    */
-  advance(minute: number, seconds: number, surveyedSeconds: number): void {
-    const { open } = this.#tiers[0];
+  advance(minute: number, seconds: number, surveyedSeconds: number, offsetMs: number = 0): void {
+    const { open, ring } = this.#tiers[0];
+    // The time before a start counts like the first survey. Otherwise all surveys would be stretched over the minute, and a
+    // new series would begin too early. Two rows of one minute are laid out by their measured times instead (coverage.ts).
+    this.#leadMs ??= this.isNew || ring.has(minute) ? 0 : Math.max(0, offsetMs - 1_000 * surveyedSeconds);
     open.sequence = this.#sequence;
     open.interval = minute;
     open.seconds += seconds;
-    if (surveyedSeconds > 0)
-      open.addPart({ from: open.partsEndMs, to: open.partsEndMs + 1_000 * surveyedSeconds }, surveyedSeconds);
+    if (surveyedSeconds === 0) return;
+    const from = open.partsEndMs;
+    open.addPart({ from, to: from + this.#leadMs + 1_000 * surveyedSeconds }, surveyedSeconds);
+    this.#leadMs = 0;
   }
 
   addPresence({ slot }: SlotSeries, seconds: number): void {
@@ -153,6 +161,7 @@ export class SeriesFile {
     if (this.#tiers[0].open.seconds === 0) return;
     this.#close(0);
     this.#sequence += 1;
+    this.#leadMs = 0;
   }
 
   /** @param window the Unix times that the row stands for */

@@ -114,7 +114,8 @@ export class SeriesStore {
     if (minute !== this.#minute && !this.#isFirstRowShort(monotonicMs)) this.#closeMinute(monotonicMs);
     this.#minute = minute;
     const surveyedSeconds = isComplete ? this.#survey(monotonicMs) : 0;
-    for (const file of this.#files.values()) file.advance(minute, elapsedMs / 1_000, surveyedSeconds);
+    const offsetMs = wallMs - minute * minuteMs;
+    for (const file of this.#files.values()) file.advance(minute, elapsedMs / 1_000, surveyedSeconds, offsetMs);
     if (isComplete) this.#noteGaps(gaps, surveyedSeconds, monotonicMs);
     if (isComplete) this.#beginAdmissions();
     for (const recorded of values) {
