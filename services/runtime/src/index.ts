@@ -14,7 +14,7 @@ export { followStalls, type LostTime, StallMeter } from './stall-meter.js';
 export * from './state.js';
 export type * from './stored-file.js';
 export * from './text-file.js';
-export { chunksInSlices, flatMapInSlices, forEachInSlices } from './time-slices.js';
+export { chunksInSlices, flatMapInSlices, forEachInSlices, separateTurns } from './time-slices.js';
 export * from './units.js';
 export { V8Tuning, type Workload } from './v8-tuning.js';
 export { wasNeverSent } from './never-sent.js';

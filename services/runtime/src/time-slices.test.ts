@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { chunksInSlices, flatMapInSlices, forEachInSlices } from './time-slices.js';
+import { chunksInSlices, flatMapInSlices, forEachInSlices, separateTurns } from './time-slices.js';
 
 let nowMs = 0;
 let log: string[] = [];
@@ -36,4 +36,17 @@ it('lets the event loop run while a producer yields only empty pieces', async ()
   for await (const chunk of chunksInSlices(pieces(), 100)) chunks.push(chunk);
   expect(chunks).toEqual(['text']);
   expect(log).toEqual(['a', 'b', 'event loop', 'c']);
+});
+
+it('callers that ask together get separate turns, in their order', async () => {
+  const nextTurn = separateTurns();
+  const steps: string[] = [];
+  await Promise.all(
+    ['a', 'b', 'c'].map(async (name) => {
+      await nextTurn();
+      steps.push(name);
+      setImmediate(() => steps.push('other work'));
+    }),
+  );
+  expect(steps).toEqual(['a', 'other work', 'b', 'other work', 'c']);
 });

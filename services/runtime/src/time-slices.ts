@@ -24,6 +24,12 @@ export async function flatMapInSlices<Item, Result>(
   return results;
 }
 
+/** Returns a function whose calls resolve in their order, each in a later turn of the event loop than the call before. */
+export function separateTurns(): () => Promise<void> {
+  let last = Promise.resolve();
+  return () => (last = last.then(() => setImmediate()));
+}
+
 /**
  * Joins pieces of text to chunks of about this length, and lets the event loop run after each. Otherwise a fast reader would
  * block it until the last piece. A producer that works without output yields empty pieces.

@@ -13,6 +13,7 @@ import {
   type SeriesResponse,
 } from '@starling/contract';
 import { addStreamRoute, type HttpApp, readerKeyOf } from '@starling/http';
+import { separateTurns } from '@starling/runtime';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { jsonBody } from './json-body.js';
 import type { Streams } from './streams.js';
@@ -30,8 +31,11 @@ export interface Audience {
 export function addRoutes(httpApp: HttpApp, writes: Writes, audienceOf: (request: FastifyRequest) => Audience): void {
   const { app } = httpApp;
   const routes = Object.entries<ApiRoute>(apiRoutes);
+  // A page sends many requests at once. In one turn, their handlers would together keep the gossip waiting.
+  const nextTurn = separateTurns();
   for (const [operationId, route] of routes)
     addRoute(app, operationId, route, async (request) => {
+      await nextTurn();
       const handler = audienceOf(request).handlers[operationId as keyof RouteHandlers] as Handler | undefined;
       if (route.method === 'POST')
         return writes.carryOut(operationId as WriteOperation, request, handler ?? rejectUnserved);
