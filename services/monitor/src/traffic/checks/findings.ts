@@ -168,9 +168,10 @@ function mayBeOwnReboot(
  */
 function areProbersAbsent({ check, places }: CheckVerdict, { asOf, nodes }: FinderView): boolean {
   if (asOf.cutOffSince !== undefined) return true;
-  const probers =
-    places.length > 0 ? places.map(({ node }) => node) : nodes.filter((node) => isSelected(check.on, node));
-  return probers.some(({ state, stopReason }) => state !== 'alive' && stopReason !== 'retired');
+  const isAbsent = ({ state, stopReason }: NodeStatus): boolean => state !== 'alive' && stopReason !== 'retired';
+  return places.length > 0
+    ? places.some(({ node }) => isAbsent(node))
+    : nodes.some((node) => isAbsent(node) && isSelected(check.on, node));
 }
 
 /** Returns the findings of a check that each node runs for its own machine. */
