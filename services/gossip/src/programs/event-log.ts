@@ -70,10 +70,7 @@ export class EventLog {
     const run = known !== undefined && known.incarnation >= bundle.incarnation ? known : this.#beginRun(bundle, known);
     if (run.incarnation !== bundle.incarnation) return;
     const isOld = isRestored || (!run.hasPassedAny && stored.createdAtMs < this.#startedAtMs);
-    // The old batches arrive soon after the start. Later, the age may be the lie of a relay.
-    const isLate = !isRestored && this.#context.nowMs > this.#startedAtMs + limits.eventLogMs;
-    const lastNumber = header?.number ?? finalCount;
-    if (isOld && isLate && run.lacks(lastNumber)) run.reportGap();
+    if (isOld && !isRestored) this.#reportLateSkip(run, header?.number ?? finalCount);
     if (header !== null && isOld) run.skip(header.number, bundle.sequence);
     else if (header !== null) this.#add(run, header, stored);
     if (header !== null && !isRestored) run.isAnchored = true;
@@ -127,6 +124,11 @@ export class EventLog {
     const run = new EventRun(origin, incarnation, isFollowed, (event) => this.#context.emit(event));
     this.#runs.set(origin, run);
     return run;
+  }
+
+  /** Old batches arrive soon after this member's start. Later, a batch's age may be the lie of a relay. */
+  #reportLateSkip(run: EventRun, lastNumber: number): void {
+    if (this.#context.nowMs > this.#startedAtMs + limits.eventLogMs && run.lacks(lastNumber)) run.reportGap();
   }
 
   #end(run: EventRun, mayLackEnd: boolean): void {
