@@ -15,7 +15,7 @@ import { type Place, ReaderPool } from './reader-pool.js';
 export const metricsPortLimits = {
   maxBodyBytes: 1_024,
   maxHeaderBytes: 8_192,
-  /** Limits the connections without a request, and also those with a request. See `ConnectionLimiter`. */
+  /** Limits the connections without a request, and also the connections with a request. See `ConnectionLimiter`. */
   maxConnections: 32,
   requestTimeoutMs: 10_000,
   idleTimeoutMs: 10_000,
