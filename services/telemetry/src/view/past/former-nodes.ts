@@ -54,6 +54,12 @@ export class FormerNodes {
     return this.#nodes;
   }
 
+  /** False if so many machines were forgotten at this moment, as by one revocation, that a further outline is dropped. */
+  hasRoomAt(nowMs: number): boolean {
+    const last = this.#nodes[maxFormerNodes - 1];
+    return last === undefined || last.isRetired || last.forgottenAtMs !== Math.round(nowMs);
+  }
+
   /** Each given node replaces an outline with the same id. */
   add(added: readonly FormerNode[], nowMs: number): void {
     if (added.length === 0) return;

@@ -73,6 +73,7 @@ export class NetworkPast {
   /** Call it before the node is deleted from the table. */
   onForgotten(node: NodeRecord, now: Now): void {
     this.#lastHeardMs.delete(node.id);
+    if (!this.former.hasRoomAt(now.wallMs)) return;
     // The old records of a forgotten node can return for a moment, and must not prolong its membership.
     if (this.former.all.some(({ id, incarnation }) => id === node.id && incarnation >= node.incarnation)) return;
     this.former.add([this.#historyOf(node).outline(now)], now.wallMs);
