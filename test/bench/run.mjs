@@ -10,8 +10,10 @@
  */
 import { writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { fail, requireBuild, requirePackages, requireNode } from '../../services/cli/setup.mjs';
+import { buildCodeCache } from '../../services/cli/code-cache.mjs';
+import { fail, requireBuild, requirePackages, requireNode, root } from '../../services/cli/setup.mjs';
 import { buildLastRelease, lastRelease, measureLastRelease } from './last-release.mjs';
 import { parts } from './parts.mjs';
 import { comparisons } from './peers/figures.mjs';
@@ -21,6 +23,8 @@ const { only, json, hasBaseline, ...partOptions } = options();
 requireNode();
 requirePackages();
 requireBuild();
+// Another version of Node.js may have built the bundle. Without its code cache, a node would take more memory and CPU time.
+if (!partOptions.quick) buildCodeCache(process.execPath, join(root, 'services', 'node', 'dist'));
 const releasedProgram = hasBaseline ? buildLastRelease() : undefined;
 
 const machine = `${cpus()[0]?.model ?? 'unknown processor'}, ${cpus().length} cores, Node ${process.versions.node}`;
