@@ -1,6 +1,6 @@
 import type { Finding, GraphResponse } from '@starling/contract';
-import { expect, it } from 'vitest';
-import { formatStatusOfOne, statusOfOne } from './status-of-one.js';
+import { expect, it, vi } from 'vitest';
+import { formatStatusOfOne, printStatusOfOne, statusOfOne } from './status-of-one.js';
 
 const subjectOf = (id: string, findings: string[] = []) => {
   const [type, node, name] = id.split('/');
@@ -42,3 +42,23 @@ it('a container is found by the name that the web UI shows, with the state and t
   const text = formatStatusOfOne({ ...status, findings: [] }, undefined, '2027-01-10T12:00:00.000Z', false);
   expect(text.split('\n').slice(1, 3)).toEqual(['  web  stopped at 11:00 UTC', '  A list is full.']);
 });
+
+it.each([1, 3])(
+  'the status of a site has its outage although %i programs have the name of that site',
+  async (count) => {
+    const labels = { 'starling.mode': 'library' };
+    const nodes = Array.from({ length: count }, (_, index) => ({
+      id: `id${index}`,
+      name: 'blog',
+      state: 'alive',
+      labels,
+    }));
+    const services = [{ id: 'check//blog', name: 'blog', place: 'web', now: 'down', findings: ['blog is down'] }];
+    const api = { ask: async (route: string) => (route === 'getGraph' ? graph : { services, caveats: [] }) } as never;
+    const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+    const code = await printStatusOfOne({ api, name: 'blog', all: false, json: true }, { nodes } as never, findings);
+    const printed = JSON.parse(String(write.mock.calls[0]?.[0]));
+    write.mockRestore();
+    expect([code, printed.findings]).toEqual([3, [findings[0]]]);
+  },
+);

@@ -6,6 +6,7 @@ import {
   type Finding,
   findNodes,
   type GraphResponse,
+  isProgram,
   linesOfRow,
   listOf,
   type NodesResponse,
@@ -61,11 +62,14 @@ export async function printStatusOfOne(
   answer: NodesResponse,
   findings: readonly Finding[],
 ): Promise<number> {
-  const [node, ...others] = findNodes(answer.nodes, name);
-  if (node !== undefined && others.length > 0)
-    throw new CommandError(`Several nodes match. Use an id: ${[node, ...others].map(({ id }) => id).join(', ')}`);
-  const graph = await api.ask('getGraph', { node: node?.id });
-  const list = node === undefined ? await fetchServices(api, name) : noServices;
+  const members = findNodes(answer.nodes, name);
+  // A program often has the name of the site or workload that it serves, and must not hide that service's findings.
+  const list = members.every(isProgram) ? await fetchServices(api, name) : noServices;
+  const isService = list.services.some((service) => hasName(service, name));
+  if (members.length > 1 && !isService)
+    throw new CommandError(`Several nodes match. Use an id: ${members.map(({ id }) => id).join(', ')}`);
+  const node = members.length === 1 ? members[0] : undefined;
+  const graph = await api.ask('getGraph', { node: isService ? undefined : node?.id });
   const status = statusOfOne(node ?? { name }, graph, findings, list);
   const state = node === undefined ? undefined : stateText(node);
   process.stdout.write(json ? `${printableJson(status)}\n` : formatStatusOfOne(status, state, answer.asOf.time, all));
@@ -79,6 +83,15 @@ function fetchServices(api: ApiClient, name: string): Promise<ServiceList> {
   });
 }
 
+/** The name of a systemd unit may be given without its suffix. */
+function matchesName(text: string, name: string): boolean {
+  return name !== '' && [name, `${name}.service`].includes(text);
+}
+
+function hasName(service: ServiceStatus, name: string): boolean {
+  return matchesName(service.name, name) || matchesName(parseSubject(service.id).name, name);
+}
+
 /** @param chosen a node, or without `id` the name of a check, job, unit or workload */
 export function statusOfOne(
   { id, name }: { readonly id?: string; readonly name: string },
@@ -86,10 +99,9 @@ export function statusOfOne(
   findings: readonly Finding[],
   list: ServiceList = noServices,
 ): StatusOfOne {
-  const isNamed = (text: string): boolean => name !== '' && [name, `${name}.service`].includes(text);
   const isChosen = (subject: Subject): boolean =>
-    id === undefined ? serviceTypes.includes(subject.type) && isNamed(subject.name) : subject.node === id;
-  const services = list.services.filter((service) => isNamed(service.name) || isNamed(parseSubject(service.id).name));
+    id === undefined ? serviceTypes.includes(subject.type) && matchesName(subject.name, name) : subject.node === id;
+  const services = list.services.filter((service) => hasName(service, name));
   const own = new Set([...subjects.filter(isChosen), ...services].map((subject) => subject.id));
   if (id === undefined && own.size === 0)
     throw new CommandError(
