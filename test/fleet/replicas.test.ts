@@ -114,7 +114,7 @@ it.each([
 it('the replicas of a program stop and die without a message, unlike a program with a lasting folder', async () => {
   const replicas = ['orders-a', 'orders-b', 'orders-c'].map((name) => program(name));
   const fleet = await start([...hosts(2), program('kitchen', false), ...replicas]);
-  expect(await outputOf(fleet, 'status')).toMatch(/^All 3 machines and 3 replicas report\./);
+  expect(await outputOf(fleet, 'status')).toMatch(/^All 2 machines and 4 programs report\./);
   fleet.machine('orders-a').node.stop();
   fleet.machine('orders-b').cutPower();
   await fleet.run('1m');

@@ -2,6 +2,7 @@
  * Tells replicas from machines in the answers of the API, and counts both. A replica is one of several equal pods or
  * processes. PROTOCOL 4.29 defines the labels.
  */
+import { listOf } from './finding-text.js';
 import { formatCount } from './quantities.js';
 
 export interface Labelled {
@@ -16,22 +17,27 @@ export function isProgram({ labels = {} }: Labelled): boolean {
   return labels['starling.mode'] === 'library';
 }
 
-/** Returns `machine`, `pod` or `replica` if that noun fits all members, and otherwise `member`. */
-export function nounOfMembers(members: readonly Labelled[]): string {
-  if (!members.some(isReplica)) return 'machine';
-  if (!members.every(isReplica)) return 'member';
-  // A node is a replica only in a pod, whereas a program can run anywhere.
-  return members.some(isProgram) ? 'replica' : 'pod';
+const nouns = ['machine', 'pod', 'program'] as const;
+
+/** A node is a replica only in a pod, whereas a program can run anywhere. */
+function nounOf(member: Labelled): (typeof nouns)[number] {
+  if (isProgram(member)) return 'program';
+  return isReplica(member) ? 'pod' : 'machine';
 }
 
-/** Returns a text such as `3 machines`, `3 machines and 2 replicas` or `10 pods on 1 machine`. */
+/** Returns `machine`, `pod` or `program` if that noun fits all members, and otherwise `member`. */
+export function nounOfMembers(members: readonly Labelled[]): string {
+  return nouns.find((noun) => members.every((member) => nounOf(member) === noun)) ?? 'member';
+}
+
+/** Returns a text such as `3 machines`, `3 machines and 2 programs` or `10 pods on 1 machine`. */
 export function countMembers(members: readonly Labelled[]): string {
   const count = (number: number, noun: string): string => `${formatCount(number)} ${noun}${number === 1 ? '' : 's'}`;
-  const replicas = members.filter(isReplica);
-  const machines = count(members.length - replicas.length, 'machine');
-  if (replicas.length === 0) return machines;
-  const counted = count(replicas.length, nounOfMembers(replicas));
-  if (replicas.length < members.length) return `${machines} and ${counted}`;
-  const hosts = new Set(replicas.map(({ labels = {} }) => labels['machine']));
-  return hosts.has(undefined) ? counted : `${counted} on ${count(hosts.size, 'machine')}`;
+  const counts = nouns.flatMap((noun) => {
+    const { length } = members.filter((member) => nounOf(member) === noun);
+    return length === 0 ? [] : count(length, noun);
+  });
+  if (counts.length === 0) return count(0, 'machine');
+  const hosts = new Set(members.map((member) => (isReplica(member) ? member.labels?.['machine'] : undefined)));
+  return hosts.has(undefined) ? listOf(counts) : `${listOf(counts)} on ${count(hosts.size, 'machine')}`;
 }

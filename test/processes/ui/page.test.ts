@@ -88,7 +88,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
 
   it('says that all nodes report, lists their values and services, and shows how their records spread', async () => {
     const page = await open('', { reducedMotion: 'no-preference' });
-    await waitForText(page, 'headline', 'All 6 machines and 1 replica report.');
+    await waitForText(page, 'headline', 'All 6 machines and 1 program report.');
     await waitForText(
       page,
       'graph-legend',
@@ -226,7 +226,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await page.locator('[data-cause=missing] .item').click();
     await page.getByRole('button', { name: 'Forget this machine' }).click();
     await page.getByRole('button', { name: 'Forget', exact: true }).click();
-    await waitForText(page, 'headline', 'All 5 machines and 1 replica report.');
+    await waitForText(page, 'headline', 'All 5 machines and 1 program report.');
     await page.getByRole('button', { name: 'Timeline', exact: true }).click();
     await page
       .getByTestId('event-row')
@@ -249,7 +249,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await page.getByRole('button', { name: 'View from another machine' }).click();
     await page.getByRole('menuitemradio', { name: 'node-7' }).click();
     await waitForText(page, 'view-from', 'node-7');
-    await waitForText(page, 'headline', 'All 6 machines and 1 replica report.');
+    await waitForText(page, 'headline', 'All 6 machines and 1 program report.');
     await page.goBack();
     await waitForText(page, 'view-from', 'node-1');
     await command('stop', 'node-7');
