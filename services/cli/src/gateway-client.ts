@@ -100,7 +100,8 @@ export async function gatewayUrl(
       const host = new HostFolder();
       if (host.has('node')) return host.path;
       if (!(error instanceof CommandError)) throw error;
-      throw new CommandError(`${error.message} To ask a network of hosts, see \`${commandName()} help connect\`.`);
+      const hosts = `To ask a network of hosts, see \`${commandName()} help connect\`.`;
+      throw new CommandError(`${error.message} ${hosts} To ask a node that runs with a folder, add --dir FOLDER.`);
     })
   );
 }

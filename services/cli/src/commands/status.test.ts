@@ -173,3 +173,8 @@ it('the status of one machine gives the reason and the remedy of a note', () => 
     /note .*\n +No message \(entrances only shown\): .*\n +Set "STARLING_ENTRANCES=notify"/,
   );
 });
+
+it('the row of a replica has the memory of its process', () => {
+  const pod = { ...node('pod-0'), labels: { 'starling.replica': 'true' }, values: { 'process.memory.usage': 2 ** 27 } };
+  expect(formatStatus({ ...answer('pod-0'), nodes: [pod] }, [], 1)).toMatch(/^pod-0 +reporting +0\.3 s +- +128 MiB /m);
+});

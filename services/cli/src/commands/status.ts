@@ -18,12 +18,14 @@ import {
   type FindingGroup,
   findingsOwnedBy,
   firstCommandOf,
+  formatMetric,
   formatSpan,
   type GatewayStatus,
   groupBy,
   groupByIncident,
   groupByVersion,
   headlineOf,
+  isReplica,
   nounOfMembers,
   linesOfRow,
   listOf,
@@ -256,6 +258,13 @@ function tableOf(nodes: readonly NodeSummary[], cutOff: ReadonlySet<string>): st
   return formatTable([header, ...nodes.map((node) => cellsOf(node, cutOff.has(node.id)))]);
 }
 
+/** A replica measures no machine, so its row has the memory of its own process. */
+function ownMemoryOf({ values }: NodeSummary): string {
+  const bytes = values['process.memory.usage'];
+  const { number, unit } = formatMetric(bytes, 'By', '');
+  return typeof bytes === 'number' ? `${number} ${unit}` : '-';
+}
+
 function cellsOf(node: NodeSummary, isCutOff: boolean): string[] {
   const { name, ageSeconds, values, id } = node;
   const percent = (value: number | null | undefined) =>
@@ -268,7 +277,7 @@ function cellsOf(node: NodeSummary, isCutOff: boolean): string[] {
     isCutOff ? 'cut off' : stateText(node),
     formatSpan(ageSeconds),
     percent(values['system.cpu.utilization']),
-    percent(values['system.memory.utilization']),
+    isReplica(node) ? ownMemoryOf(node) : percent(values['system.memory.utilization']),
     // The fullest one.
     percent(disks.length === 0 ? null : Math.max(...disks)),
     id.slice(0, 16),
