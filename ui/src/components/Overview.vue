@@ -100,10 +100,10 @@ const workloadCount = computed(() =>
 const hasList = computed(() => rows.value.length + services.caveats.value.length > 0);
 
 const machinesForm = computed(() => page.view ?? (isSmall.value ? 'list' : 'map'));
-/** The machines stand beside the services. Without services, or with many machines, they need the wide column. */
-const areMachinesWide = computed(
-  () => machinesForm.value === 'map' || !isSmall.value || services.rows.value.length === 0,
-);
+/** Pods watch no workloads, so a network of pods has hardly any services. */
+const hasFewServices = computed(() => services.rows.value.length === 0 || network.memberNoun.value === 'pod');
+/** The machines stand beside the services. With few services, or with many machines, they need the wide column. */
+const areMachinesWide = computed(() => machinesForm.value === 'map' || !isSmall.value || hasFewServices.value);
 /** The picture explains an incident. Without an incident, or during a search, the lists say more. */
 const isPictureFirst = computed(
   () => !isSearching.value && network.attention.value.some(({ severity }) => severity !== 'info'),

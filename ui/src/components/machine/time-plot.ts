@@ -86,7 +86,8 @@ export class TimePlot {
       width,
       height,
       ms: 1,
-      padding: [8, 18, 0, 0],
+      // The last label of the time axis may have seconds, and half of that label extends beyond the plot.
+      padding: [8, 26, 0, 0],
       legend: { show: false },
       cursor: { y: false, sync: { key: 'machine' }, drag: { setScale: false, dist: 6 }, points: { size: 6 } },
       scales: {
