@@ -3,6 +3,7 @@
  * the registry is replaced, and a receiver is added. Each test continues where the previous test has ended.
  * STARLING_TEST_SCREENSHOTS names a folder that gets a picture of the web UI after each step.
  */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -143,5 +144,15 @@ describe.skipIf(skipReason !== '')(`ten pods on one machine${skipReason}`, { tim
     await expect
       .poll(rest, { ...poll, timeout: 180_000 })
       .toEqual([expect.stringMatching(/^Resolved: starling-5 .*is back/)]);
+  });
+
+  it('give way to one node on the machine again, without a message', async () => {
+    const values = 'node.kind=DaemonSet,node.replicas=3,node.persistence.enabled=false';
+    expect(readFileSync(new URL('../../../docs/start/ten-pods.md', import.meta.url), 'utf8')).toContain(values);
+    const earlierTexts = [...chat.texts];
+    await paste(`${upgradeLine} ${values}`);
+    const args = ['--namespace', namespace, 'exec', 'daemonset/starling', '--', 'starling', 'status'];
+    await expect.poll(() => kubectl(args), poll).toMatch(/^The only machine reports\./);
+    expect(chat.texts).toEqual(earlierTexts);
   });
 });
