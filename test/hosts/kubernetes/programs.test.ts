@@ -83,6 +83,8 @@ describe.skipIf(skipReason !== '')(`three replicas of a program in another names
       'node.replicas=2',
       'ui.enabled=false',
       'networkPolicy.enabled=true',
+      // The test reads the metrics through the API server, which is no pod.
+      'networkPolicy.metricsFrom[0].ipBlock.cidr=0.0.0.0/0',
       'monitoring.networkMonitor.enabled=true',
       'certificates.duration=3m',
       'node.graceTime=30s',
