@@ -52,7 +52,7 @@ export class Run {
   constructor(options: RunOptions) {
     this.options = options;
     this.random = seededRandom(options.seed ^ 0x5eed);
-    const isIdle = options.isIdle === true || options.plan.isIdle === true;
+    const isIdle = options.isIdle === true || (options.plan.isIdle === true && options.nodes <= limits.maxIdleMembers);
     this.world = new World({
       seed: options.seed,
       connections: { type: 'logarithmic' },

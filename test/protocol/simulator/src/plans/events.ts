@@ -5,7 +5,8 @@ import { Programs } from '../programs.js';
 import type { Run } from '../run.js';
 import type { SimulatedNode } from '../simulated-node.js';
 
-const eventsPerSecond = 20;
+/** Every node gets every event, so the senders of a large network are slower, which shortens the run. */
+const eventsPerSecondAmong = (nodes: number): number => (nodes > 500 ? 5 : 20);
 const valueBytes = 130;
 
 interface Cast {
@@ -69,6 +70,8 @@ export const events: Plan = {
   nightly: { nodes: 1_000, seeds: 1 },
   metrics: 4,
   isIdle: true,
+  // This interval applies only to a network that is too large to be idle.
+  sampleIntervalMs: 30_000,
   run(run) {
     const { figures, invariants, options } = run;
     const programs = new Programs(run);
@@ -78,7 +81,7 @@ export const events: Plan = {
     programs.advance(1);
     const senders = run.some(nodes, 3) as [SimulatedNode, SimulatedNode, SimulatedNode];
     const cast = { programs, senders, relays: nodes.filter((node) => !senders.includes(node)) };
-    for (const sender of senders) programs.send(sender, eventsPerSecond, valueBytes);
+    for (const sender of senders) programs.send(sender, eventsPerSecondAmong(nodes.length), valueBytes);
     run.measure();
     sufferRepairableFaults(run, cast);
     sufferLosses(run, cast);
