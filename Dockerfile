@@ -7,12 +7,12 @@
 ARG BUILDPLATFORM=linux
 
 # Only the manifests, so that a change of sources installs nothing again. The lock file needs every workspace.
-FROM --platform=$BUILDPLATFORM node:24-bookworm-slim AS manifests
+FROM --platform=$BUILDPLATFORM node:26-bookworm-slim AS manifests
 WORKDIR /app
 COPY . .
 RUN find . -type f -not -name package.json -not -name package-lock.json -delete && find . -type d -empty -delete
 
-FROM --platform=$BUILDPLATFORM node:24-bookworm-slim AS packages
+FROM --platform=$BUILDPLATFORM node:26-bookworm-slim AS packages
 WORKDIR /app
 COPY --from=manifests /app ./
 
@@ -38,7 +38,7 @@ RUN cpu=$(echo "${TARGETARCH:-$(node -p process.arch)}" | sed s/amd64/x64/) && \
     mkdir -p node_modules && mv node_modules installed && mkdir -p node_modules/@matrixai && \
     if [ "$cpu" = x64 ]; then mv installed/@matrixai/quic-linux-x64 node_modules/@matrixai/; fi && rm -r installed
 
-FROM node:24-bookworm-slim AS runtime
+FROM node:26-bookworm-slim AS runtime
 # A running container installs nothing.
 RUN rm -rf /usr/local/lib/node_modules /usr/local/include /usr/local/bin/npm /usr/local/bin/npx /usr/local/bin/corepack /usr/local/bin/yarn* /opt/yarn*
 ENV NODE_ENV=production
@@ -61,9 +61,8 @@ COPY --from=build /app/services/node/dist services/node/dist
 # `runAsNonRoot` needs a number.
 USER 1000:1000
 EXPOSE 9740/udp 9740 9741 9742
-# A small young generation saves about a quarter of the memory. The warning is about url.parse() in the Kubernetes client: Node.js
-# hides it only for files in node_modules, not for those in a bundle.
-ENTRYPOINT ["node", "--max-semi-space-size=4", "--disable-warning=DEP0169", "services/node/dist/main.js"]
+# A small young generation saves about a quarter of the memory.
+ENTRYPOINT ["node", "--max-semi-space-size=4", "services/node/dist/main.js"]
 
 FROM runtime AS ui
 COPY --from=build /app/services/gateway/package.json services/gateway/

@@ -12,7 +12,6 @@ import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { fail, requireBuild, requirePackages, requireNode, root, step as runOrExit } from '../services/cli/setup.mjs';
 import { isExpectedSkip, stages } from './stages.mjs';
-import { findProgram } from './support/installed.mjs';
 import { filesOf } from './support/stage-files.mjs';
 import { Tally } from './support/tally.mjs';
 import { canHaveCluster, closeCluster, isClusterGiven, openCluster } from './support/test-cluster.mjs';
@@ -26,7 +25,6 @@ const names = values.only?.split(',') ?? (values.all ? known : known.slice(0, 1)
 if (!names.every((name) => known.includes(name))) fail(`--only takes some of ${known.join(', ')}.`);
 const chosen = stages.filter(({ name }) => names.includes(name));
 const tools = chosen.flatMap((stage) => stage.tools ?? []);
-const needsNode24 = Number.parseInt(process.versions.node, 10) < 24 && chosen.some((stage) => stage.prefersNode24);
 if (values.all) process.env['STARLING_TEST_ALL'] = '1';
 if (values.thorough) process.env['STARLING_TEST_THOROUGH'] = '1';
 // Without a handler, a signal would end this process before it has ended its cluster.
@@ -35,7 +33,7 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.e
 requireNode();
 // The installation of the tools mostly waits for the network, so it runs beside the build.
 const toolScript = join(root, 'test', 'support', 'tools.mjs');
-const missing = missingTools(needsNode24 ? [...tools, 'node-24'] : tools);
+const missing = missingTools(tools);
 const installation = once(spawn(process.execPath, [toolScript, ...missing], { stdio: 'inherit' }), 'close');
 requirePackages();
 requireBuild();
@@ -53,11 +51,10 @@ process.stdout.write(`${lines.join('\n')}\n`);
 process.exitCode = tally.failed === 0 ? 0 : 1;
 
 /** @param {import('./stages.mjs').Stage} stage */
-async function runStage({ name, checks = {}, cluster, needsOwnCluster, needsLastRelease, prefersNode24, steps }) {
-  const node = prefersNode24 && needsNode24 ? findProgram('node-24') : undefined;
+async function runStage({ name, checks = {}, cluster, needsOwnCluster, needsLastRelease, steps }) {
   await runChecks(Object.entries(checks));
   if (cluster === undefined) {
-    for (const step of steps) await runStep(step, step.hasOwnNetwork ? networkNamespace() : [], node);
+    for (const step of steps) await runStep(step, step.hasOwnNetwork ? networkNamespace() : []);
     return;
   }
   if (!canHaveCluster)
@@ -103,13 +100,13 @@ async function runCheck(title, args) {
  * @param {readonly string[]} prefix the command that vitest runs in
  * @param {string} node the path of Node.js
  */
-async function runStep(step, prefix, node = process.execPath) {
+async function runStep(step, prefix) {
   const files = filesOf(step);
   const reportFile = join(resultsFolder, `report-${process.pid}.json`);
   const cpuLog = join(resultsFolder, `cpu-time-${process.pid}.jsonl`);
   const [command = '', ...args] = [
     ...prefix,
-    node,
+    process.execPath,
     join(root, 'node_modules', 'vitest', 'vitest.mjs'),
     'run',
     `--maxWorkers=${step.workers ?? availableParallelism()}`,

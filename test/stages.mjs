@@ -20,7 +20,6 @@
  * @property {boolean} [needsOwnCluster] Whether a running cluster in STARLING_TEST_KUBECONFIG cannot stand in for that cluster.
  * @property {boolean} [needsLastRelease] Whether the cluster gets the images of the last release too.
  * @property {boolean} [needsArm64] Whether the stage needs STARLING_TEST_ARM64_NODE.
- * @property {boolean} [prefersNode24] Whether the stage fetches the images' version of Node.js, which plays the fleet faster.
  * @property {boolean} [usesIdleTime] Whether `.ci/run` runs the stage at the lowest priority, beside the rest of the gate.
  *   Its tests may stand still for minutes, so they must have no real timeout.
  * @property {Step[]} steps
@@ -151,7 +150,6 @@ export const stages = [
     name: 'fleet',
     isInGate: true,
     hangMinutes: 80,
-    prefersNode24: true,
     usesIdleTime: true,
     steps: [
       {
@@ -229,7 +227,7 @@ export const stages = [
     name: 'demo',
     isInGate: true,
     hangMinutes: 20,
-    tools: ['chromium', 'node-24'],
+    tools: ['chromium'],
     steps: [{ files: [`${packages}/readme.test.ts`, `${packages}/install.test.ts`, `${packages}/components.test.ts`] }],
   },
   {
@@ -257,7 +255,6 @@ export const stages = [
     name: 'long-stories',
     isInGate: false,
     hangMinutes: 60,
-    prefersNode24: true,
     steps: [
       {
         files: [
@@ -281,7 +278,6 @@ export const stages = [
     name: 'circumstances',
     isInGate: false,
     hangMinutes: 90,
-    prefersNode24: true,
     steps: ['early', 'twice', 'restarted', 'replaced', 'stalled'].map((circumstance) => ({
       env: { STARLING_TEST_CIRCUMSTANCE: circumstance },
       files: namedFaults,
@@ -468,8 +464,6 @@ export const stages = [
 
 /** With CI=true, only these tests may be skipped. Each entry has a file and a part of the test's title. */
 const expectedSkips = [
-  // Node.js has every decoder from version 22.15 on.
-  ['services/monitor/src/platform/probes/probe.test.ts', 'a prober that lacks the decoder'],
   // A given cluster may not enforce NetworkPolicies.
   [variants, 'STARLING_TEST_CLUSTER is not set'],
   [`${kubernetes}/readme.test.ts`, 'STARLING_TEST_CLUSTER is not set'],

@@ -44,7 +44,6 @@ export default defineConfig({
     },
   },
   build: {
-    target: 'es2022',
     license: { fileName: 'bundle-licenses.md' },
     // Inlined assets would need `data:` in the content security policy.
     assetsInlineLimit: 0,

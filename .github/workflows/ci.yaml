@@ -17,11 +17,6 @@ jobs:
     runs-on: ubuntu-24.04
     # The limit leaves room for a runner without caches, and for the further cases of the nightly run.
     timeout-minutes: 120
-    strategy:
-      fail-fast: false
-      matrix:
-        # The images and packages ship 24. The npm package also supports the other even releases from 20 on.
-        node: [20, 22, 24, 26]
     steps:
       - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with:
@@ -30,7 +25,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
       # Root is needed to install tools, and for the network namespaces of the test hosts.
       - name: Run the tests
         env:
@@ -55,7 +50,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
         with:
-          node-version: 24
+          node-version: 26
       - uses: helm/kind-action@a1b0e391336a6ee6713a0583f8c6240d70863de3 # v1.12.0
         with:
           install_only: true

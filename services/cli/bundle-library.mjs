@@ -39,11 +39,9 @@ export async function bundleLibrary(dist) {
     root,
     logLevel: 'warn',
     plugins: [builtInVersion, portableModuleUrl],
-    // node-fetch, which the Kubernetes client uses, needs the package only where Node.js has no URL class.
-    resolve: { alias: { 'whatwg-url': 'node:url' } },
     ssr: { noExternal: true, resolve: { conditions: ['source', 'node', 'default'] } },
     build: {
-      target: 'node20',
+      target: 'node26',
       minify: false,
       outDir: join(dist, 'bundle-library'),
       ssr: true,

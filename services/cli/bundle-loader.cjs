@@ -2,7 +2,7 @@
  * Loads the chunks of a bundle. `bundle.mjs` copies this file into the `dist` folder of each service, as `bundle.cjs`.
  *
  * A chunk is compiled from V8's code cache if the build has left a cache for the chunk, and from its source otherwise.
- * Only the build writes caches. Node.js 22 has a similar cache built in, but Starling also runs on Node.js 20.
+ * Only the build writes caches. The cache of Node.js is written at run time, which a read-only image does not allow.
  */
 const { createHash } = require('node:crypto');
 const { existsSync, mkdirSync, readFileSync, writeFileSync } = require('node:fs');

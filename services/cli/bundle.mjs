@@ -4,7 +4,7 @@
  * and reading 500 files.
  *
  * `dist/bundle.js` starts the service. The code is in the chunks `dist/bundle-*.js`, which `bundle-loader.cjs` loads on
- * first use. The chunks are CommonJS, because Node.js 20 cannot use V8's code cache for an ES module.
+ * first use. The chunks are CommonJS, because `node:vm` has no stable way to give an ES module a code cache.
  *
  * The binaries of the QUIC library stay outside, as the only dependencies of the npm package. Their loader, `@matrixai/quic`,
  * must not be a dependency: it names versions of the binaries that were never published, so `npm ci` would reject a user's
@@ -59,14 +59,12 @@ async function buildChunks(main, dist) {
     configFile: false,
     root,
     logLevel: 'warn',
-    // node-fetch needs the package only where Node.js has no URL class.
-    resolve: { alias: { 'whatwg-url': 'node:url' } },
     ssr: {
       noExternal: true,
       resolve: { conditions: ['source', 'node', 'default'] },
     },
     build: {
-      target: 'node20',
+      target: 'node26',
       minify: false,
       outDir: dist,
       emptyOutDir: false,

@@ -1,4 +1,4 @@
-/** Builds V8's code cache of a bundle. The cache speeds up each start, and saves 8 MiB of memory on Node.js 24. */
+/** Builds V8's code cache of a bundle. The cache speeds up each start, and saves memory. */
 import { execFileSync } from 'node:child_process';
 import { basename, dirname, join } from 'node:path';
 

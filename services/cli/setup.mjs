@@ -14,12 +14,9 @@ const local = ['--global=false', '--dry-run=false'];
 
 /** Exits with a message when this version of Node.js cannot run Starling. */
 export function requireNode() {
-  const [major, minor] = process.versions.node.split('.').map(Number);
-  // These are the releases that can `require` an ES module. `engines` in package.json names the same range.
-  if (major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19)) return;
-  fail(
-    `Node.js 20.19, or 22.12 or newer, is needed; this is ${process.versions.node}. Install a newer Node.js and try again.`,
-  );
+  // `engines` in package.json names the same version.
+  if (Number.parseInt(process.versions.node, 10) >= 26) return;
+  fail(`Node.js 26 or newer is needed; this is ${process.versions.node}. Install a newer Node.js and try again.`);
 }
 
 /**

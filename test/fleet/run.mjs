@@ -24,7 +24,7 @@ await build({
   logLevel: 'error',
   plugins: [keepModuleUrls],
   ssr: { noExternal: [/^@starling\//], resolve: { conditions: ['source', 'node', 'default'] } },
-  build: { target: 'node20', minify: false, outDir: dist, ssr: join(here, 'main.ts') },
+  build: { target: 'node26', minify: false, outDir: dist, ssr: join(here, 'main.ts') },
 });
 // A large young generation spares most collections of garbage.
 const flags = ['--max-semi-space-size=64'];

@@ -5,7 +5,7 @@
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { build, normalizePath } from 'vite';
 import { tests } from './collector.mjs';
 import { instrument } from './conditions.mjs';
@@ -56,7 +56,7 @@ await build({
   plugins: [switches],
   ssr: { noExternal: [/^@starling\//], resolve: { conditions: ['source', 'node', 'default'] } },
   build: {
-    target: 'node20',
+    target: 'node26',
     minify: false,
     outDir: dist,
     ssr: true,

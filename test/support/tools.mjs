@@ -19,7 +19,6 @@ import { isInstalled, toolCache } from './installed.mjs';
  * @property {string} [conda] The package and version from conda-forge, for a program that Debian lacks.
  * @property {string} [script] The script that builds the program with Go, relative to this file.
  * @property {string} [program] The name of the program in the conda-forge package, if the table has another name for it.
- * @property {string} [linkedProgram] The name of the program in the conda-forge package, if it needs shared libraries.
  */
 
 /**
@@ -47,7 +46,6 @@ const tools = {
   'mkfs.xfs': { apt: 'xfsprogs' },
   nft: { apt: 'nftables' },
   nginx: { unpack: 'nginx' },
-  'node-24': { conda: 'nodejs=24.16.0', linkedProgram: 'node' },
   ntfy: { conda: 'ntfy=2.21.0' },
   openssl: { apt: 'openssl' },
   promtool: { unpack: 'prometheus' },
@@ -129,14 +127,11 @@ function fetchFromCondaForge(name, specification) {
   const manager = ['micromamba', 'mamba', 'conda'].find(isInstalled);
   if (manager === undefined) return;
   mkdirSync(toolCache, { recursive: true });
-  const { program = name, linkedProgram } = tools[name];
+  const { program = name } = tools[name];
   const folder = mkdtempSync(join(toolCache, `${name}-`));
   const prefix = join(folder, 'environment');
   const options = ['--quiet', '--yes', '--override-channels', '--channel=conda-forge', `--prefix=${prefix}`];
-  if (linkedProgram === undefined) options.push('--no-deps');
-  const isFetched = run(`Fetching ${name}`, manager, ['create', ...options, specification]);
-  if (isFetched && linkedProgram !== undefined)
-    return symlinkSync(join(prefix, 'bin', linkedProgram), join(toolCache, name));
+  const isFetched = run(`Fetching ${name}`, manager, ['create', '--no-deps', ...options, specification]);
   if (isFetched) renameSync(join(prefix, 'bin', program), join(toolCache, name));
   rmSync(folder, { recursive: true });
 }

@@ -17,17 +17,17 @@ import { join } from 'node:path';
 import { buildCodeCache } from '../code-cache.mjs';
 import { root } from '../setup.mjs';
 
-const nodeVersion = '24.21.0';
+const nodeVersion = '26.15.1';
 const quicBinary = '@matrixai/quic-linux-x64';
 /** By the name that Node.js has for the processor. `integrity` is that of the npm package with Node.js for it. */
 const processors = {
   x64: {
     debian: 'amd64',
-    integrity: 'sha512-3nULszZ5X0fciYpG0t6TrdApJzAn8+FlINP6OiMX7V8HrvpATPN936U1LlReOJriLRa4e8yEqQBYCnLyPNAs7Q==',
+    integrity: 'sha512-82fwYN3CqtVzekJVN9X42nvUc15qwR7kfgT0+njmxH/edUbwyqicOE+8pZ0CMxFqb1lZRi6kUjpoN7JQ5fkmLQ==',
   },
   arm64: {
     debian: 'arm64',
-    integrity: 'sha512-FpJRPEz2OvvTLfjIOlNGFY9JLPMKgl5m+d4oGYBLg24kJ1mmvN1Zl/HPJgF4HDaJ51ISev1l1cRZ/DM+keXW5g==',
+    integrity: 'sha512-NK7EaNKQmgpHGI3bk48eZsXdgLUlg5Bj3kFw0xZqdDcNnZqlIZzcmUeR9NmMTIanFSIpVzrcTi9zOzfdFoyxFQ==',
   },
 };
 const { version, description } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
@@ -98,7 +98,7 @@ function assembleDebian(folder, program, processor) {
     `Architecture: ${processors[processor].debian}`,
     'Maintainer: The Starling project',
     `Installed-Size: ${Number.parseInt(run('du', '-sk', folder))}`,
-    'Depends: libc6 (>= 2.28), libstdc++6, init-system-helpers, iproute2',
+    'Depends: libc6 (>= 2.28), libstdc++6, libatomic1, init-system-helpers, iproute2',
     'Recommends: dbus',
     'Suggests: openssh-client',
     'Section: admin',

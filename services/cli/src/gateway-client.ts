@@ -226,12 +226,7 @@ async function learnRemoteToken(saved: SavedGateway | null): Promise<boolean> {
   return token !== undefined;
 }
 
-/**
- * The built-in `fetch` of Node.js 20 hangs if a server closes its first connection at once, as a tunnel without a
- * gateway does. The command would then exit without a message. Undici 7 reports the error, unless the built-in `fetch`
- * was loaded earlier and has set the global dispatcher. The built-in `fetch` also hangs if its timeout expires while
- * the body is being read.
- */
+/** Uses the `fetch` of undici, because the dispatcher of a tunnel must come from the same copy of undici. */
 export async function requestGateway(url: string, options: RequestInit): Promise<HttpAnswer> {
   const { fetch } = await import('undici');
   return fetch(url, options);

@@ -15,7 +15,7 @@ export function soleUri(subjectAltName: string | undefined): string | null {
   return uris.length === 1 ? (uris[0] as string).slice('URI:'.length) : null;
 }
 
-/** Returns the only URI of a certificate. Node.js 26 throws if the list of alternative names is empty, which means no URI. */
+/** Returns the only URI of a certificate. Node.js throws if the list of alternative names is empty, which means no URI. */
 export function soleUriOf(certificate: { readonly subjectAltName: string | undefined } | undefined): string | null {
   try {
     return soleUri(certificate?.subjectAltName);

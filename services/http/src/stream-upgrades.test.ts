@@ -17,7 +17,7 @@ function requestUpgrade(path: string, protocol: string, method = 'GET'): Promise
     const socket = net.connect((server.address() as net.AddressInfo).port, host);
     socket.write(`${method} ${path} HTTP/1.1\r\nHost: ${host}\r\nConnection: Upgrade\r\nUpgrade: ${protocol}\r\n\r\n`);
     socket
-      .on('data', (chunk) => chunks.push(chunk))
+      .on('data', (chunk: Buffer) => chunks.push(chunk))
       .on('error', reject)
       .on('close', () => resolve(Buffer.concat(chunks).toString('latin1')));
   });

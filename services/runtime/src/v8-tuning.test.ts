@@ -2,11 +2,11 @@ import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { V8Tuning, type Workload } from './v8-tuning.js';
 
-function startTuning(nodeVersion = '20.20.2') {
+function startTuning() {
   const flags: string[] = [];
   let nowMs = 0;
   let cpuTimeMs = 5_000;
-  const tuning = new V8Tuning({ setFlag: (flag) => flags.push(flag), cpuTimeMs: () => cpuTimeMs, nodeVersion });
+  const tuning = new V8Tuning({ setFlag: (flag) => flags.push(flag), cpuTimeMs: () => cpuTimeMs });
   tuning.switchIfBusy(nowMs);
   /** Returns the seconds in which the tuning switched. */
   const work = (seconds: number, coreShare: number, expected?: Workload): number[] => {
@@ -62,7 +62,7 @@ it('a node that expects much work switches at once, and stays busy until a calm 
 });
 
 it('a node with steady work keeps the quick compilers and its heap, and has TurboFan only while it is busy', () => {
-  const { flags, work } = startTuning('24.21.0');
+  const { flags, work } = startTuning();
   const steadyFlags = ['--sparkplug', '--maglev', '--no-turbofan', '--no-optimize-for-size'];
   flags.length = 0;
   expect(work(600, 0.05, 'steady')).toEqual([1]);
@@ -81,9 +81,9 @@ it('a long loop gets the compilers only until its end, and no larger heap', () =
   const { flags, tuning } = startTuning();
   flags.length = 0;
   const endLoop = tuning.beginLongLoop();
-  expect(flags.splice(0)).toEqual(['--sparkplug', '--turbofan']);
+  expect(flags.splice(0)).toEqual(['--sparkplug', '--maglev', '--turbofan']);
   endLoop();
-  expect(flags).toEqual(['--no-sparkplug', '--no-turbofan']);
+  expect(flags).toEqual(['--no-sparkplug', '--no-maglev', '--no-turbofan']);
 });
 
 it('a busy node keeps the compilers after a long loop', () => {
@@ -94,13 +94,8 @@ it('a busy node keeps the compilers after a long loop', () => {
   expect(flags.findLast((flag) => flag.endsWith('turbofan'))).toBe('--turbofan');
 });
 
-it('the Maglev compiler is only switched where Node.js uses it by default', () => {
-  expect(startTuning('22.12.0').flags).not.toContain('--no-maglev');
-  expect(startTuning('24.21.0').flags).toContain('--no-maglev');
-});
-
 it('this version of V8 knows all flags', () => {
-  const { flags, work } = startTuning(process.versions.node);
+  const { flags, work } = startTuning();
   work(3, 1);
   const knownFlags = execFileSync(process.execPath, ['--v8-options'], { encoding: 'utf8' });
   for (const flag of flags) expect(knownFlags).toContain(`  --${flag.replace(/^--(no-)?|=.*/g, '')} (`);

@@ -13,7 +13,6 @@ export interface V8Process {
   readonly setFlag: (flag: string) => void;
   /** CPU time of all threads since the start of the process. */
   readonly cpuTimeMs: () => number;
-  readonly nodeVersion: string;
 }
 
 const ownProcess: V8Process = {
@@ -22,8 +21,10 @@ const ownProcess: V8Process = {
     const { user, system } = process.cpuUsage();
     return (user + system) / 1_000;
   },
-  nodeVersion: process.versions.node,
 };
+
+/** The flags that turn on the compilers other than TurboFan, without the leading dashes. */
+const quickCompilers = ['sparkplug', 'maglev'];
 
 /** A node is busy once its CPU time exceeds this share of a core by `burstCpuMs`, in any period. */
 const busyCoreShare = 0.06;
@@ -45,8 +46,6 @@ interface CpuReading {
 
 export class V8Tuning {
   readonly #process: V8Process;
-  /** The flags that turn on the compilers other than TurboFan, without the leading dashes. */
-  readonly #quickCompilers: readonly string[];
   #workload: Workload = 'little';
   #excessCpuMs = 0;
   #lastCheck: CpuReading | null = null;
@@ -56,8 +55,6 @@ export class V8Tuning {
   /** Create it after the program is loaded: V8 ignores every code cache once a flag has changed. */
   constructor(process: V8Process = ownProcess) {
     this.#process = process;
-    const hasMaglev = Number.parseInt(process.nodeVersion, 10) >= 24;
-    this.#quickCompilers = ['sparkplug', ...(hasMaglev ? ['maglev'] : [])];
     this.#setFlags('little');
     // The HTTP parser of undici is WebAssembly. Optimizing it for a few notifications would take 30 MiB at the peak.
     process.setFlag('--no-wasm-dynamic-tiering');
@@ -120,7 +117,7 @@ export class V8Tuning {
   }
 
   #setCompilers(workload: Workload): void {
-    for (const compiler of this.#quickCompilers) this.#setSwitch(compiler, workload !== 'little');
+    for (const compiler of quickCompilers) this.#setSwitch(compiler, workload !== 'little');
     this.#setSwitch('turbofan', workload === 'busy');
   }
 

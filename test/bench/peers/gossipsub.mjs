@@ -5,13 +5,6 @@ import { identify } from '@libp2p/identify';
 import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
 
-// libp2p uses this function of Node 22.
-Promise.withResolvers ??= function () {
-  const result = {};
-  result.promise = new this((resolve, reject) => Object.assign(result, { resolve, reject }));
-  return result;
-};
-
 const topic = 'events';
 const dials = 4;
 

@@ -129,7 +129,7 @@ describe('without helm', () => {
     const stages = [...read('Dockerfile').matchAll(/^FROM (?:--\S+ )?(\S+) AS (\S+)$/gm)];
     const names = new Set(stages.map(([, , name]) => name));
     expect(new Set(stages.map(([, from]) => from).filter((from) => !names.has(from)))).toEqual(
-      new Set(['node:24-bookworm-slim']),
+      new Set(['node:26-bookworm-slim']),
     );
   });
 });

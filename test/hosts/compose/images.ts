@@ -11,7 +11,7 @@ const root = join(import.meta.dirname, '..', '..', '..');
 /** Builds only the last stages of the Dockerfile. The build of this checkout stands in for the stages that run npm. */
 export async function buildImages(engine: Engine): Promise<void> {
   const quic = 'node_modules/@matrixai/quic-linux-x64';
-  await engine.makeImage('node:24-bookworm-slim', [process.execPath, `${root}/${quic}/node.napi.node`]);
+  await engine.makeImage('node:26-bookworm-slim', [process.execPath, `${root}/${quic}/node.napi.node`]);
   await replaceProxyImage(engine, engine.folder);
   const dockerfile = readFileSync(join(root, 'Dockerfile'), 'utf8');
   const stages = dockerfile.slice(dockerfile.search(/^FROM \S+ AS runtime/m)).replaceAll(/--from=\S+ \/app\//g, '');
@@ -41,7 +41,7 @@ export async function prepareCheckout(engine: Engine): Promise<string> {
   const npm = join(realpathSync(findProgram('npm') ?? 'npm'), '..', '..');
   // The Dockerfile needs the shell and the `find` of Debian, because the `find` of BusyBox cannot delete.
   await engine.makeImage(
-    'node:24-bookworm-slim',
+    'node:26-bookworm-slim',
     [process.execPath, '/bin/dash', '/usr/bin/find', ...(addons ?? [])],
     `ln -sf /usr/local/bin/dash bin/sh; mkdir -p usr/bin usr/local/lib/node_modules; ln -s /bin/env usr/bin
      cp -RL "${npm}" usr/local/lib/node_modules/npm

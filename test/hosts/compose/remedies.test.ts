@@ -22,7 +22,7 @@ async function startProject(engine: Engine, name: string, proxy: object, [file, 
   mkdirSync(join(engine.folder, name));
   writeFileSync(join(engine.folder, name, file), text);
   const web = {
-    image: 'node:24-bookworm-slim',
+    image: 'node:26-bookworm-slim',
     command: ['node', '-e', application],
     labels: { 'starling.metrics': '8000' },
   };

@@ -39,7 +39,7 @@ async function buildProgramImage(): Promise<void> {
     copy(path, 'app/node_modules/starling-telemetry');
   copy('node_modules/@matrixai/quic-linux-x64', 'app');
   writeFileSync(join(folder, 'app', 'orders.mjs'), program);
-  writeFileSync(join(folder, 'Dockerfile'), 'FROM node:24-bookworm-slim\nCOPY app /app\nUSER 1000\n');
+  writeFileSync(join(folder, 'Dockerfile'), 'FROM node:26-bookworm-slim\nCOPY app /app\nUSER 1000\n');
   await buildImage(image, folder);
 }
 

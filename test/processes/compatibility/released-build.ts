@@ -90,7 +90,7 @@ async function bundle(service: string, entries: Record<string, string> = {}): Pr
     resolve: { alias: { 'whatwg-url': 'node:url' } },
     ssr: { noExternal: true, external: ['@matrixai/quic'], resolve: { conditions: ['source', 'node', 'default'] } },
     build: {
-      target: 'node20',
+      target: 'node26',
       minify: false,
       ssr: true,
       rollupOptions: {

@@ -66,7 +66,7 @@ describe('a TCP client', () => {
     const honest = await openHonestEndpoint('TCP');
     const client = await openTlsClient(honest, { hasCertificate: false });
     const received: Buffer[] = [];
-    client.on('data', (bytes) => received.push(bytes));
+    client.on('data', (bytes: Buffer) => received.push(bytes));
     await eventually('refused', () => counterOf(honest, 'peers_refused_no-certificate') === 1);
     await eventually('the connection is closed', () => client.destroyed);
     expect(Buffer.concat(received).subarray(5).toString()).toBe('certificate refused: no-certificate');
@@ -133,7 +133,7 @@ describe('a TCP client', () => {
     });
     const reader = new FrameReader();
     const received: number[] = [];
-    client.on('data', (chunk) =>
+    client.on('data', (chunk: Buffer) =>
       reader.read(chunk, (type, payload) => {
         if (type === frameTypes.stream) received.push(payload[0] as number);
         return true;

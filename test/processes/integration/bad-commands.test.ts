@@ -137,16 +137,13 @@ describe('A command', () => {
     expect([await new Promise((resolve) => child.once('close', resolve)), errors]).toEqual([0, '']);
   });
 
-  it.each(['18.0.0', '20.18.3', '21.7.3', '22.11.0'])(
-    'that runs in Node.js %s names the versions that work',
-    async (version) => {
-      const source = `Object.defineProperty(process, 'versions', { value: { node: '${version}' } }); (await import(${JSON.stringify(join(root, 'services', 'cli', 'setup.mjs'))})).requireNode();`;
-      expect(await run(['--input-type=module', '-e', source])).toEqual({
-        code: 1,
-        output: expect.stringContaining(`Node.js 20.19, or 22.12 or newer, is needed; this is ${version}`),
-      });
-    },
-  );
+  it.each(['20.19.0', '24.21.0', '25.9.0'])('that runs in Node.js %s names the versions that work', async (version) => {
+    const source = `Object.defineProperty(process, 'versions', { value: { node: '${version}' } }); (await import(${JSON.stringify(join(root, 'services', 'cli', 'setup.mjs'))})).requireNode();`;
+    expect(await run(['--input-type=module', '-e', source])).toEqual({
+      code: 1,
+      output: expect.stringContaining(`Node.js 26 or newer is needed; this is ${version}`),
+    });
+  });
 
   it('that starts a gateway reports all missing and invalid settings', async () => {
     const result = await run([join(root, 'services', 'gateway', 'dist', 'bundle.js')], {

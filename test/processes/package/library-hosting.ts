@@ -108,7 +108,7 @@ async function expectWorkingKubernetesClient(dist: string, file: string): Promis
 }
 
 /** Runs members in four worker threads, and then in the main thread. No worker may load the QUIC binary. */
-export async function expectWorkingThreads(folder: string, node: string): Promise<void> {
+export async function expectWorkingThreads(folder: string): Promise<void> {
   const main = `
     import { once } from 'node:events';
     import { Worker } from 'node:worker_threads';
@@ -117,7 +117,7 @@ export async function expectWorkingThreads(folder: string, node: string): Promis
     await import('./member.mjs');`;
   writeFileSync(join(folder, 'member.mjs'), program);
   writeFileSync(join(folder, 'threads.mjs'), main);
-  const { stdout } = await run(folder, node, ['threads.mjs']);
+  const { stdout } = await run(folder, process.execPath, ['threads.mjs']);
   const reports: unknown[] = stdout
     .trim()
     .split('\n')

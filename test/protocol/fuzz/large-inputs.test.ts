@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Worker } from 'node:worker_threads';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { filesIn } from '../../processes/compatibility/stored-files.js';
 import { repetitions } from '../../support/repetitions.js';
@@ -97,7 +97,7 @@ function textOf([start, piece, end]: Damage): string {
   return text + end;
 }
 
-function damagesOf(samples: readonly string[]): Damage[] {
+async function damagesOf(samples: readonly string[]): Promise<Damage[]> {
   const pieces = [...' \t\n\u00a0a0é"\'\\/.,:;=#%&*-_<>[{(', '\\"', 'a ', 'a,', 'a.', ' \n', 'a§\n', '"a§":1,'];
   const damages = fc.constantFrom(...samples).chain((sample) => {
     const cut = fc.nat(sample.length);
@@ -109,7 +109,7 @@ function damagesOf(samples: readonly string[]): Damage[] {
       });
   });
   // A sample gets more damages than the default text, which reaches no inner part anyway.
-  const seeded = fc.sample(damages, { numRuns: repetitions(samples === defaultSamples ? 12 : 60), unbiased: true });
+  const seeded = await fc.sample(fc.noBias(damages), { numRuns: repetitions(samples === defaultSamples ? 12 : 60) });
   return [...[' ', 'a', '0', '\n'].map((piece): Damage => ['a', piece, '\u0001']), ...seeded];
 }
 
@@ -141,7 +141,7 @@ it('every listed reader exists', () => {
 });
 
 it.each(found)('$name takes few steps for each character of a large invalid text', async ({ name, url }) => {
-  const slow = await findSlow(name, url, damagesOf(readers[name]?.samples ?? defaultSamples));
+  const slow = await findSlow(name, url, await damagesOf(readers[name]?.samples ?? defaultSamples));
   expect(slow.map((damage) => JSON.stringify(damage))).toEqual([]);
 });
 

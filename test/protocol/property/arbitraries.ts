@@ -1,5 +1,5 @@
 /** Arbitraries of fast-check for messages, bundles and payloads. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type BundleDraft,
   type Descriptor,

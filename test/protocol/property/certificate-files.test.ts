@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import * as x509 from '@peculiar/x509';
 import { checkCredential, decodeCredential } from '@starling/gossip/format';
 import { CertificateError, OpenSslCertificate, parseCertificates, parseRoots } from '@starling/runtime/certificates';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import {
   checkNodeCertificates,
@@ -171,7 +171,7 @@ describe('on generated files', () => {
     const numRuns = repetitions(400);
     const counts = { started: 0, refused: 0 };
     await fc.assert(
-      fc.asyncProperty(anyLinks, async (links) => {
+      fc.property(anyLinks, async (links) => {
         const files = await filesOf(links);
         const started = startFrom(files);
         counts[typeof started === 'string' ? 'refused' : 'started'] += 1;
@@ -182,7 +182,7 @@ describe('on generated files', () => {
         expect(trusted).toEqual(expect.arrayContaining(parseCertificates(started.rootsPem)?.map(String) ?? []));
         expect(await verdictsOn(started.credential, files.trustPem)).toEqual(['admitted', 'admitted']);
       }),
-      { numRuns, unbiased: true },
+      { numRuns, plugins: [fc.unbiased()] },
     );
     expect(Math.min(counts.started, counts.refused)).toBeGreaterThan(numRuns / 5);
   });

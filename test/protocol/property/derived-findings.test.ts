@@ -1,6 +1,6 @@
 /** A finder rests until its records change or its next deadline comes. That must never alter a finding. */
 import type { NodeStatus } from '@starling/contract';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { sightFindings } from '../../../services/monitor/src/alerting/gaps/findings.js';
 import { senderFindings } from '../../../services/monitor/src/alerting/notifications/findings.js';
@@ -120,10 +120,10 @@ const steps = fc.record({
   pauseMs: fc.constantFrom(0, 1_000, 45_000, 160_000, 3_600_000, -100_000),
 });
 
-it('the findings of resting finders equal the findings of a full computation after any changes', () => {
+it('the findings of resting finders equal the findings of a full computation after any changes', async () => {
   const causes = new Set<string>();
   const restingFinders = finders.map((finder) => derived(finder));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(11), fc.array(steps, { minLength: 4, maxLength: 10 }), (firstExample, story) => {
       const network = new Network();
       network.nowMs -= 100_000;

@@ -1,5 +1,5 @@
 /** The broadcast trees (docs/PROTOCOL.md 7.5): every record reaches every node, and the application once, over any connected network. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { EngineEvent } from '@starling/gossip';
 import { decodeMessage } from '@starling/gossip/format';
 import { describe, expect, it } from 'vitest';
@@ -71,8 +71,8 @@ function expectEverythingOnce(network: CoreNetwork, last: number): void {
 }
 
 describe('a record', () => {
-  it('reaches every node in any order of messages, and the application once', () => {
-    fc.assert(
+  it('reaches every node in any order of messages, and the application once', async () => {
+    await fc.assert(
       fc.property(topology, (of) => {
         const network = build(of);
         publishRounds(network, 4);
@@ -86,8 +86,8 @@ describe('a record', () => {
     );
   });
 
-  it('reaches every node over links that lose every third datagram', () => {
-    fc.assert(
+  it('reaches every node over links that lose every third datagram', async () => {
+    await fc.assert(
       fc.property(topology, (of) => {
         const network = build(of, 0.33);
         publishRounds(network, 4);
@@ -99,8 +99,8 @@ describe('a record', () => {
     );
   });
 
-  it('reaches a node through IHAVE and GRAFT after its tree link is cut, without anti-entropy', () => {
-    fc.assert(
+  it('reaches a node through IHAVE and GRAFT after its tree link is cut, without anti-entropy', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 3, max: 5 }), fc.nat(1_000), fc.nat(100), fc.nat(100), (size, seed, a, b) => {
         fc.pre(a % size !== b % size);
         const network = build(mesh(size, seed));

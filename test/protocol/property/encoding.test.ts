@@ -1,6 +1,6 @@
 /** Valid bytes survive a round trip, other bytes are rejected without an exception, and each value has one encoding,
  * apart from further bytes after a payload or a hello (PROTOCOL 4.13). */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type Descriptor,
   decodeBundle,
@@ -161,16 +161,16 @@ function knownPart(name: string, bytes: Uint8Array, encoded: Uint8Array): Uint8A
 }
 
 describe.each(Object.entries(formats))('a %s', (name, { validBytes, reencode }) => {
-  it('survives a round trip', () => {
-    fc.assert(
+  it('survives a round trip', async () => {
+    await fc.assert(
       fc.property(validBytes, (bytes) => {
         expect(reencode(bytes)).toEqual(bytes);
       }),
     );
   });
 
-  it('is rejected when damaged, or is the only encoding of another value', () => {
-    fc.assert(
+  it('is rejected when damaged, or is the only encoding of another value', async () => {
+    await fc.assert(
       fc.property(validBytes, fc.noBias(fc.nat()), (bytes, seed) => {
         const damaged = mutate(seededRandom(seed), bytes, []);
         const encoded = reencode(damaged);
@@ -180,8 +180,8 @@ describe.each(Object.entries(formats))('a %s', (name, { validBytes, reencode }) 
     );
   });
 
-  it('is the only encoding of its value, if arbitrary bytes are accepted', () => {
-    fc.assert(
+  it('is the only encoding of its value, if arbitrary bytes are accepted', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(9), (rest, first) => {
         const bytes = Uint8Array.from([first, ...rest]);
         const encoded = reencode(bytes);
@@ -192,9 +192,9 @@ describe.each(Object.entries(formats))('a %s', (name, { validBytes, reencode }) 
   });
 });
 
-it.each(payloads)('a %s is rejected when truncated, and keeps its value when followed by more bytes', (name) => {
+it.each(payloads)('a %s is rejected when truncated, and keeps its value when followed by more bytes', async (name) => {
   const { validBytes, reencode } = formats[name] as (typeof formats)[string];
-  fc.assert(
+  await fc.assert(
     fc.property(validBytes, fc.nat(), fc.uint8Array({ minLength: 1 }), (bytes, place, more) => {
       expect(reencode(bytes.slice(0, place % bytes.length))).toBeNull();
       expect(reencode(Uint8Array.from([...bytes, ...more]))).toEqual(bytes);
@@ -202,9 +202,9 @@ it.each(payloads)('a %s is rejected when truncated, and keeps its value when fol
   );
 });
 
-it.each(closedFormats)('a %s is rejected when truncated or followed by more bytes', (name) => {
+it.each(closedFormats)('a %s is rejected when truncated or followed by more bytes', async (name) => {
   const { validBytes, reencode } = formats[name] as (typeof formats)[string];
-  fc.assert(
+  await fc.assert(
     fc.property(validBytes, fc.nat(), fc.nat(255), (bytes, place, value) => {
       expect(reencode(bytes.slice(0, place % bytes.length))).toBeNull();
       expect(reencode(Uint8Array.from([...bytes, value]))).toBeNull();
@@ -212,9 +212,9 @@ it.each(closedFormats)('a %s is rejected when truncated or followed by more byte
   );
 });
 
-it('a valid descriptor keeps its values in a round trip', () => {
+it('a valid descriptor keeps its values in a round trip', async () => {
   const sorted = (descriptor: Descriptor) => ({ ...descriptor, labels: Object.entries(descriptor.labels).sort() });
-  fc.assert(
+  await fc.assert(
     fc.property(arbitrary.descriptor, (descriptor) => {
       fc.pre(descriptorError(descriptor) === null);
       const decoded = decodeDescriptor(encodeDescriptor(descriptor));

@@ -1,6 +1,6 @@
 /** A node reuses the entrances, verdicts and findings that no change has touched. That must never alter a result. */
 import type { NodeStatus } from '@starling/contract';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type FinderView, finderViewOf, runFinders } from '../../../services/monitor/src/core/findings/finder.js';
 import { agreedEntrances } from '../../../services/monitor/src/records/entrances/agreed.js';
@@ -130,10 +130,10 @@ function resultsOf(verdicts: readonly CheckVerdict[], view: FinderView, memory: 
   };
 }
 
-it('the findings about entrances equal those of a full computation after any changes', () => {
+it('the findings about entrances equal those of a full computation after any changes', async () => {
   const scopes = fc.constantFrom('cluster', 'cluster', '');
   const outcomes = fc.constantFrom('passed', 'wrong-status', 'connect-timeout');
-  fc.assert(
+  await fc.assert(
     fc.property(scopes, outcomes, fc.array(steps, { minLength: 3, maxLength: 8 }), (scope, outcome, story) => {
       const network = new Network(scope, outcome);
       const reusing = new EntranceVerdicts();

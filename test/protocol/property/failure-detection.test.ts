@@ -1,5 +1,5 @@
 /** The failure detector with recorded and random arrivals (docs/PROTOCOL.md 8.2 to 8.5). */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { limits } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
 import {
@@ -96,8 +96,8 @@ describe.each(Object.entries(recorded))('arrivals from %s', (_, intervals) => {
   });
 });
 
-it('does not suspect a node whose samples arrive within four times the interval', () => {
-  fc.assert(
+it('does not suspect a node whose samples arrive within four times the interval', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 4 * intervalMs }), { minLength: 5, maxLength: 60 }), (intervals) => {
       const watched = watching();
       for (const interval of intervals) {
@@ -110,8 +110,8 @@ it('does not suspect a node whose samples arrive within four times the interval'
   );
 });
 
-it('suspects a silent node within five intervals, and clears the suspicion with the next sample', () => {
-  fc.assert(
+it('suspects a silent node within five intervals, and clears the suspicion with the next sample', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 5 * intervalMs }), { maxLength: 40 }), (intervals) => {
       const watched = watching();
       for (const interval of intervals) {
@@ -138,8 +138,8 @@ it('subtracts the age of a sample from the deadline', () => {
   expect(Math.abs(timeUntil(fresh, 'suspect') - timeUntil(old, 'suspect') - 2_000)).toBeLessThanOrEqual(2 * sweepMs);
 });
 
-it('does not count the time in which its own process was suspended', () => {
-  fc.assert(
+it('does not count the time in which its own process was suspended', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 5_000, max: 600_000 }), (pauseMs) => {
       const watched = watching();
       for (let i = 0; i < 10; i++) {
@@ -164,8 +164,8 @@ it('does not judge a node failed after its farewell', () => {
   expect(watched.states()).toEqual(['alive', 'left']);
 });
 
-it('believes that a node failed only if two of its peers lost it and it does not refute', () => {
-  fc.assert(
+it('believes that a node failed only if two of its peers lost it and it does not refute', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 6 }),
       fc.option(fc.integer({ min: 0, max: 9_000 }), { nil: null }),

@@ -1,5 +1,5 @@
 /** The merge of bundles (docs/PROTOCOL.md 4.2) does not depend on their order, grouping or repetition. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { kinds, toHex } from '@starling/gossip';
 import { expect, it } from 'vitest';
 import { bundleOf, CoreRig, credentialRecord, descriptorRecord, sampleRecord, toyKey } from '../../support/core-rig.js';
@@ -69,8 +69,8 @@ function expectedBundles(items: readonly TestBundle[], exceptKind: number | null
 
 const shuffled = (items: readonly TestBundle[]) => fc.shuffledSubarray([...items], { minLength: items.length });
 
-it('gives the result of a naive model for every order and grouping', () => {
-  fc.assert(
+it('gives the result of a naive model for every order and grouping', async () => {
+  await fc.assert(
     fc.property(
       history.chain((items) => fc.tuple(fc.constant(items), shuffled(items))),
       fc.array(fc.integer({ min: 1, max: 4 }), { maxLength: 4 }),
@@ -81,8 +81,8 @@ it('gives the result of a naive model for every order and grouping', () => {
   );
 });
 
-it('gives equal digests for equal contents and different digests for different contents', () => {
-  fc.assert(
+it('gives equal digests for equal contents and different digests for different contents', async () => {
+  await fc.assert(
     fc.property(
       history.chain((items) => fc.tuple(shuffled(items), shuffled(items), fc.subarray([...items], { minLength: 1 }))),
       ([one, other, part]) => {
@@ -97,8 +97,8 @@ it('gives equal digests for equal contents and different digests for different c
   );
 });
 
-it('changes nothing when bundles are repeated', () => {
-  fc.assert(
+it('changes nothing when bundles are repeated', async () => {
+  await fc.assert(
     fc.property(
       history.chain((items) => fc.tuple(shuffled(items), fc.array(fc.constantFrom(...items), { maxLength: 20 }))),
       ([items, again]) => {
@@ -112,8 +112,8 @@ it('changes nothing when bundles are repeated', () => {
   );
 });
 
-it('gives the same result for two halves as for the whole', () => {
-  fc.assert(
+it('gives the same result for two halves as for the whole', async () => {
+  await fc.assert(
     fc.property(history, fc.nat(12), (items, at) => {
       const halves = [items.slice(0, at % (items.length + 1)), items.slice(at % (items.length + 1))].filter(
         (half) => half.length > 0,
@@ -126,7 +126,7 @@ it('gives the same result for two halves as for the whole', () => {
   );
 });
 
-it('converges when two cores exchange their bundles, even above the size limit of an origin', () => {
+it('converges when two cores exchange their bundles, even above the size limit of an origin', async () => {
   const large = fc.record({
     incarnation: fc.constant(1),
     sequence: fc.integer({ min: 1, max: 40 }),
@@ -134,7 +134,7 @@ it('converges when two cores exchange their bundles, even above the size limit o
     kilobytes: fc.constantFrom(1, 7, 15),
   });
   const much = fc.uniqueArray(large, { minLength: 8, maxLength: 30, selector: ({ sequence }) => sequence });
-  fc.assert(
+  await fc.assert(
     fc.property(
       much.chain((items) =>
         fc.tuple(fc.shuffledSubarray(items, { minLength: 4 }), fc.shuffledSubarray(items, { minLength: 4 })),

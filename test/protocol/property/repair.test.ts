@@ -1,5 +1,5 @@
 /** Anti-entropy (docs/PROTOCOL.md section 9): answers to digests match a naive model, and exchanges end in equal stores. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compareBytes, decodeBundle, encodeSlowSample, kinds, limits, toHex } from '@starling/gossip';
 import { decodeMessage } from '@starling/gossip/format';
 import { describe, expect, it } from 'vitest';
@@ -125,8 +125,8 @@ function expectedAnswer(
 }
 
 describe('the answer to a digest', () => {
-  it('matches a naive model', () => {
-    fc.assert(
+  it('matches a naive model', async () => {
+    await fc.assert(
       fc.property(store, store, fc.boolean(), (ours, theirs, underway) => {
         const rig = rigHolding(ours);
         if (!underway) rig.advance(limits.inFlightPeriods * 1_000 + 500);
@@ -148,8 +148,8 @@ describe('the answer to a digest', () => {
     );
   });
 
-  it('covers only the requested range of ids', () => {
-    fc.assert(
+  it('covers only the requested range of ids', async () => {
+    await fc.assert(
       fc.property(store, fc.nat(7), fc.nat(7), (ours, a, b) => {
         const rig = rigHolding(ours);
         const connection = rig.connect(toyKey(12, 2), 'accepted', { peers: 4 });
@@ -225,8 +225,8 @@ describe('an exchange', () => {
       (node.engine?.bundlesOf(id) ?? []).map(({ bundle }) => toHex(bundle.bytes)),
     );
 
-  it('of two cores ends in equal stores, without the broadcast tree', () => {
-    fc.assert(
+  it('of two cores ends in equal stores, without the broadcast tree', async () => {
+    await fc.assert(
       fc.property(store, store, fc.nat(10_000), (one, other, seed) => {
         const network = createPair(seed, [one, other]);
         const [a, , b] = network.world.nodes as [SimulatedNode, SimulatedNode, SimulatedNode];

@@ -1,5 +1,5 @@
 /** Random choices are uniform: each count stays within five standard deviations of its mean. The seeds are fixed. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { limits, seededRandom } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
 import { pickMany, pick } from '../../../services/gossip/src/state/random.js';
@@ -17,8 +17,8 @@ function countsOf<T>(items: readonly T[], drawn: readonly T[]): number[] {
 }
 
 describe('pickMany', () => {
-  it('returns distinct items, at most all', () => {
-    fc.assert(
+  it('returns distinct items, at most all', async () => {
+    await fc.assert(
       fc.property(
         fc.nat(0xffffffff),
         fc.uniqueArray(fc.nat(1_000), { maxLength: 30 }),

@@ -1,6 +1,6 @@
 /** Compares the whole way from the page of an application to a chart and a rule with plain arithmetic on the true values. */
 import type { SeriesResponse } from '@starling/contract';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { repetitions } from '../../support/repetitions.js';
 import {
@@ -95,7 +95,7 @@ it('each step of a chart is right or is marked, at each zoom and grouping', asyn
   const silent = fc.constantFrom(null, null, null, ...machineNames);
   const iso = (second: number): string => new Date(startMs + 1_000 * second).toISOString();
   const range = { from: iso(firstSecond), to: iso(firstSecond + chartSeconds) };
-  const property = fc.asyncProperty(replicas, events, silent, async (given, script, silentMachine) => {
+  const property = fc.property(replicas, events, silent, async (given, script, silentMachine) => {
     const shop = await play(given, script);
     const hasNoLoss =
       silentMachine === null && script.every(({ type }) => type !== 'stop-node' && type !== 'omit-counters');
@@ -118,7 +118,7 @@ it('each step of a chart is right or is marked, at each zoom and grouping', asyn
 });
 
 it('a rule sees the true value, and the placement of replicas does not decide whether it fires', async () => {
-  const property = fc.asyncProperty(replicas, events, async (given, script) => {
+  const property = fc.property(replicas, events, async (given, script) => {
     const rates = given.map(({ rate }) => rate);
     const highest = Math.max(...rates);
     const ofEach = { overSeconds: 60, text: '' };

@@ -1,5 +1,5 @@
 /** Random histories of releases, rollbacks and unrelated outages. The real observers follow a link, a container and a Deployment. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { isNeededForWayBack } from '../../../services/monitor/src/core/findings/named-changes.js';
 import { ContainerChanges } from '../../../services/monitor/src/past/changes/container-changes.js';
@@ -188,7 +188,7 @@ it.each(Object.entries(platforms))(
   async (_name, open) => {
     let count = 0;
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(step, { minLength: 2, maxLength: 8 }),
         fc.constantFrom(1, 2, 6),
         async (steps, probeTicks) => {

@@ -2,7 +2,7 @@
  * A certificate authority for development and for hosts without cert-manager: a P-256 root in a folder, which issues leaves.
  * Its key is a file, and anybody who can read it can admit nodes.
  */
-import { createPrivateKey, KeyObject, webcrypto, X509Certificate } from 'node:crypto';
+import { createPrivateKey, KeyObject, X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { issueRoot, keyAlgorithm, loadX509, makeKeyPair, makeLeaf, type Root } from '@starling/network/issuance';
@@ -78,7 +78,7 @@ export async function readRoot(folder: string, name: string | null): Promise<Roo
     const der = privateKey.export({ type: 'pkcs8', format: 'der' });
     return {
       certificate: new x509.X509Certificate(certificatePem),
-      key: await webcrypto.subtle.importKey('pkcs8', der, keyAlgorithm, false, ['sign']),
+      key: await crypto.subtle.importKey('pkcs8', der, keyAlgorithm, false, ['sign']),
     };
   } catch (error) {
     throw new CommandError(

@@ -1,11 +1,11 @@
 /** Issues P-256 roots and their leaves in memory, for the authority of the command line and for test networks. */
-import { randomBytes, webcrypto } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import type * as X509 from '@peculiar/x509';
 import { dayMs } from '@starling/runtime/basics';
 
 export interface Root {
   readonly certificate: X509.X509Certificate;
-  readonly key: webcrypto.CryptoKey;
+  readonly key: CryptoKey;
 }
 
 export const keyAlgorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
@@ -19,8 +19,8 @@ export async function loadX509(): Promise<typeof X509> {
   return import('@peculiar/x509');
 }
 
-export function makeKeyPair(): Promise<webcrypto.CryptoKeyPair> {
-  return webcrypto.subtle.generateKey(keyAlgorithm, true, ['sign', 'verify']);
+export function makeKeyPair(): Promise<{ publicKey: CryptoKey; privateKey: CryptoKey }> {
+  return crypto.subtle.generateKey(keyAlgorithm, true, ['sign', 'verify']);
 }
 
 export async function issueRoot(commonName: string): Promise<Root> {
@@ -45,7 +45,7 @@ export async function issueRoot(commonName: string): Promise<Root> {
 /** The leaf ends with the root at the latest. `publicKey` is a key, or a SubjectPublicKeyInfo in DER. */
 export async function makeLeaf(
   root: Root,
-  publicKey: webcrypto.CryptoKey | Uint8Array<ArrayBuffer>,
+  publicKey: CryptoKey | Uint8Array<ArrayBuffer>,
   uri: string,
   days: number,
 ): Promise<X509.X509Certificate> {

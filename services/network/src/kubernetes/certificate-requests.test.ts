@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { createTestAuthority } from '../../../../test/support/authority.js';
 import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
 import { certificateRequests } from './certificate-requests.js';
 import { openClient } from './client.js';
@@ -53,4 +54,9 @@ it('rejects with the status and the message of the API server, or 0 if there is 
     status: 0,
     message: expect.stringContaining('no answer'),
   });
+});
+
+it('names the reason why a connection to the API server has failed', async () => {
+  api.trust((await createTestAuthority('Another cluster')).root);
+  await expect(requests().get('x')).rejects.toThrow(/^no answer from the API server: .*certificate/);
 });

@@ -54,8 +54,11 @@ export function throwApiServerError(error: unknown): never {
 /** The client throws one kind of error for an answer, and the error of its HTTP library if there was no answer. */
 export function toApiServerError(error: unknown): ApiServerError {
   if (error instanceof ApiServerError) return error;
-  if (!(error instanceof ApiException))
-    return new ApiServerError(0, `no answer from the API server: ${(error as Error).message}`);
+  if (!(error instanceof ApiException)) {
+    // The error of `fetch` says only "fetch failed", and has the reason as its cause.
+    const reason = ((error as Error).cause ?? error) as Error;
+    return new ApiServerError(0, `no answer from the API server: ${reason.message}`);
+  }
   const message = messageOf(error.body) ?? `the API server answered ${error.code}`;
   return new ApiServerError(error.code, message, retryAfterMsOf(error.headers['retry-after']));
 }

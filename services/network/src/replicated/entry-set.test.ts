@@ -1,5 +1,5 @@
 import { type EntrySigner, type ReplicatedEntry, signEntry } from '@starling/gossip/format';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { EntrySet } from './entry-set.js';
 import { isEntrySignature } from './replica.js';
@@ -82,7 +82,7 @@ it('a full set rejects a new entry and loses none, but takes a cancellation', ()
   expect(kind.encode(set.current(nowMs)).length).toBeLessThanOrEqual(kind.maxBytes);
 });
 
-it('merging gives the same entries in any order, also beyond the limit', () => {
+it('merging gives the same entries in any order, also beyond the limit', async () => {
   const all = [...'abcdef'].flatMap((key) => [
     entry({ key }),
     entry({ key }, { signer: bob }),
@@ -94,7 +94,7 @@ it('merging gives the same entries in any order, also beyond the limit', () => {
     return set.current(nowMs);
   };
   expect(merged(all).map(({ key, version }) => [key, version])).toEqual([...'abcd'].map((key) => [key, nowMs]));
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.shuffledSubarray(all, { minLength: all.length }),
       (order) => void expect(merged(order)).toEqual(merged(all)),

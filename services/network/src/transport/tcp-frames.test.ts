@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { decodeSetup, encodeFrames, type Frame, FrameReader, frameTypes, setupFrame } from './tcp-frames.js';
 
@@ -6,9 +6,9 @@ const frames = fc.array(
   fc.record({ type: fc.constantFrom(...Object.values(frameTypes)), payload: fc.uint8Array({ maxLength: 300 }) }),
 );
 
-it('frames are read as they were written, however the bytes are cut, and however often the receiver pauses', () => {
+it('frames are read as they were written, however the bytes are cut, and however often the receiver pauses', async () => {
   const lengths = fc.array(fc.integer({ min: 1, max: 400 }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(frames, lengths, fc.integer({ min: 1, max: 5 }), (written, cuts, framesPerCall) => {
       const bytes = encodeFrames(written);
       const reader = new FrameReader();

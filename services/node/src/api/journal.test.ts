@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { apiLimits } from './api-limits.js';
 import { Journal } from './journal.js';
@@ -99,13 +99,13 @@ describe('Journal', () => {
 });
 
 describe('a client of the journal', () => {
-  it('misses no changed node, however far it lags behind', () => {
+  it('misses no changed node, however far it lags behind', async () => {
     const step = fc.oneof(
       fc.record({ what: fc.constant('change' as const), id: fc.constantFrom('a', 'b', 'c', 'd') }),
       fc.record({ what: fc.constant('close' as const) }),
       fc.record({ what: fc.constant('read' as const) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const tested = new Journal(() => undefined);
         const expected = new Map<string, number>();

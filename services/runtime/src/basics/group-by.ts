@@ -1,13 +1,6 @@
-/** Groups items by their key, like `Map.groupBy` of Node.js 21. The groups are in the order of their first items. */
+/** Groups items by their key, as `Map.groupBy` does, but with a type that says that no group is empty. */
 export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, [Item, ...Item[]]> {
-  const groups = new Map<Key, [Item, ...Item[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
+  return Map.groupBy(items, (item) => keyOf(item)) as Map<Key, [Item, ...Item[]]>;
 }
 
 /** Groups items that have any number of keys. An item is in the group of each of its keys. */

@@ -1,4 +1,4 @@
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { V1Pod } from '@kubernetes/client-node';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -208,6 +208,16 @@ describe('Informer, when the API server fails', () => {
     await eventually('the error is reported', () => errors.length > 0);
     expect(errors[0]).toMatch(/^no answer from the API server: /);
     expect(api.requests).toEqual([]);
+  });
+
+  it('trusts the root certificate that has replaced the first one', async () => {
+    api.put(path, pod('a'));
+    const root = readFileSync(join(api.accountFolder, 'ca.crt'), 'utf8');
+    api.trust((await createTestAuthority('Former root')).root);
+    start();
+    await eventually('the error is reported', () => errors.length > 0);
+    api.trust(root);
+    await copied('a');
   });
 
   it('reports that the pod has no token', async () => {

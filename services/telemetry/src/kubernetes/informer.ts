@@ -8,7 +8,7 @@ import {
   type KubernetesObject,
   ListWatch,
   type V1Status,
-  type Watch,
+  Watch,
 } from '@kubernetes/client-node';
 import type { Random } from '@starling/gossip';
 import { ApiServerError } from '@starling/network/kubernetes/api-server-error';
@@ -100,6 +100,8 @@ export class Informer<Source extends KubernetesObject, T> {
       false,
       labelSelector,
       fieldSelector,
+      // The client's own back-off would also delay the next watch of a quiet collection, by up to 30 s.
+      { delayFn: () => Promise.resolve() },
     );
     for (const verb of ['add', 'update'] as const)
       this.#listWatch.on(verb, ({ metadata, value }) => onChanged?.(metadata.name, value));
@@ -203,7 +205,7 @@ export class Informer<Source extends KubernetesObject, T> {
       }).then(() => end(null), end);
       return request;
     };
-    return { config, watch: open };
+    return Object.assign(new Watch(config), { watch: open });
   }
 
   /** The client compares names, but the next pod of a StatefulSet has the same one: the uid takes its place. */

@@ -63,6 +63,8 @@ async function get(
   for (const [name, value] of Object.entries(query)) if (value !== undefined) url.searchParams.set(name, String(value));
   const options: https.RequestOptions = { signal, timeout: answerMs };
   await config.applyToHTTPSOptions(options);
+  // The client's agent keeps the certificates of the first request, even after their files have been renewed.
+  if (config.getCurrentCluster()?.proxyUrl === undefined) options.agent = false;
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     const sent = (url.protocol === 'http:' ? http : https).get(url, options, resolve);
     sent.on('error', reject).on('timeout', () => sent.destroy(new Error('the time limit has passed')));

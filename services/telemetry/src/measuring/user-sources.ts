@@ -107,10 +107,7 @@ export async function readExporter(
   const type = response.headers.get('content-type') ?? '';
   const reader = new TextReader(isSelected, { ...textLimits, ...budget });
   if (!response.ok) reader.fail(`the response has status ${response.status}`);
-  // Before Node.js 24, a body never ends if `fetch` is cancelled after the last byte has arrived but before that byte
-  // is read. The pipe does end, so that the poller can read the exporter again.
-  if (response.ok && response.body !== null)
-    await reader.read(response.body.pipeThrough(new TransformStream(), { signal: cancelled }), true);
+  if (response.ok && response.body !== null) await reader.read(response.body, true);
   else await response.body?.cancel();
   const page = reader.result();
   // Some exporters send their metrics with the wrong type, so the type only explains a failure.

@@ -140,7 +140,7 @@ export class TestHosts {
     const url = new URL(path, this.url);
     if (from !== undefined) url.searchParams.set('target', from.name);
     try {
-      // The outpost closes connections at once until the gateway listens, which the `fetch` of Node.js 20 can miss.
+      // The outpost closes connections at once until the gateway listens.
       const { status, text } = await sendRequest(
         request(url, { agent: false, signal: AbortSignal.timeout(requestMs) }),
       );

@@ -1,6 +1,6 @@
 /** Records in the formats of real programs: the quotation explains the fault, and has nothing that is private. */
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { isCommonWord } from '../../../../services/monitor/src/platform/foreign-text/vocabulary.js';
 import { repetitions } from '../../../support/repetitions.js';
@@ -64,7 +64,7 @@ const secret = fc
   .filter((value) => !isCommonWord(value));
 
 it.each(records)('no secret comes out of the record %j', async (record) => {
-  const property = fc.asyncProperty(secret, secret, async (first, second) => {
+  const property = fc.property(secret, secret, async (first, second) => {
     const text = record.replaceAll('§', first).replaceAll('¶', `${first} is down ${second}`);
     const event = { format: '', text, isError: true, mustContain: ['login failed'] };
     const { passedDetails, missingWords } = await judgeEvent({ ...event, mustNotContain: [first, second, 'is down'] });
@@ -93,7 +93,7 @@ it('no text can close its quotation, mention a channel or carry a link', async (
   ];
   const words = ['column ', 'error', 'disk', '[', '](', ')', ': ', '=', '\\', '\u202e', '\r', '/'];
   const text = fc.array(fc.constantFrom(...pieces, ...words), { maxLength: 12, size: 'max' });
-  const property = fc.asyncProperty(text, async (parts) => {
+  const property = fc.property(text, async (parts) => {
     const { quotations } = await judgeEvent({ format: '', text: `ERROR it failed ${parts.join('')}`, isError: true });
     expect(quotations.join(' ')).not.toMatch(/["`“@<\u202e\r]|:\/\/|\]\(|\w\.(?:com|example)\b/);
   });

@@ -11,6 +11,6 @@ await build({
   root: here,
   logLevel: 'error',
   ssr: { noExternal: [/^@starling\//], resolve: { conditions: ['source', 'node', 'default'] } },
-  build: { target: 'node20', minify: false, outDir: dist, ssr: join(here, 'main.ts') },
+  build: { target: 'node26', minify: false, outDir: dist, ssr: join(here, 'main.ts') },
 });
 await import(pathToFileURL(join(dist, 'main.js')).href);

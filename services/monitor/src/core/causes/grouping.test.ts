@@ -1,5 +1,5 @@
 import { describeAffected, type Finding, groupByIncident, type NodeStatus } from '@starling/contract';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { finderViewOf } from '../findings/finder.js';
 import { kindOf } from '../findings/finding-kinds.js';
@@ -209,12 +209,12 @@ it('DNS that fails on most machines is one incident from the first confirmed mac
   expect(sentencesOf('a', 'b')).toEqual(['a: dns-failing']);
 });
 
-it('any graph yields the same incidents in any order of findings, and loses no finding', () => {
+it('any graph yields the same incidents in any order of findings, and loses no finding', async () => {
   const subjects = Array.from({ length: 12 }, (_, i) => `check//${i}`);
   const subject = fc.constantFrom(...subjects);
   const edges = fc.dictionary(subject, fc.array(subject, { maxLength: 4 }));
   const minutes = fc.dictionary(subject, fc.integer({ min: 0, max: 20 }));
-  fc.assert(
+  await fc.assert(
     fc.property(edges, minutes, (needs, starts) => {
       const findings = Object.entries(starts).map(([about, minute]) => down(about, minute));
       const grouped = groupFindings(findings, graphOf(needs)).findings;

@@ -78,7 +78,7 @@ export class NetworkChanges {
         const atMs = change.atMs - 1_000 * clockOffsetSeconds;
         if (!overlaps(change, this.#fromMs, this.#toMs, atMs) || !isWanted(change, atMs)) continue;
         if (isMark(change) && isCopy(change, id)) continue;
-        // List the fields one by one. In Node.js 20, `{ ...change, node }` is many times slower.
+        // List the fields one by one, because `{ ...change, node }` is slower.
         const { type, subject, detail, others, former, units, transition } = change;
         const endMs = atMs + durationOf(change);
         for (const node of isMark(change) ? machinesOfMark(detail, nodes) : [id])

@@ -1,7 +1,6 @@
 /** Unpacks the body of an HTTP response, and searches it for a text as a browser would show that text. */
 import { pipeline, type Readable, type Transform } from 'node:stream';
 import * as zlib from 'node:zlib';
-import { ProbeError } from './probe.js';
 
 /** A browser looks for `<meta charset>` in this many bytes. */
 const sniffedBytes = 1_024;
@@ -30,11 +29,7 @@ async function decoderOf(coding: string, packed: Readable): Promise<Transform | 
   if (coding === 'br') return zlib.createBrotliDecompress();
   if (coding === 'deflate')
     return (await hasZlibHeader(packed)) ? zlib.createInflate(lenient) : zlib.createInflateRaw(lenient);
-  if (coding !== 'zstd') return null;
-  // Node.js has Zstandard from version 22.15 on. A prober without it has not tested the content, and does not vote.
-  const { createZstdDecompress } = zlib as { createZstdDecompress?: () => Transform };
-  if (createZstdDecompress === undefined) throw new ProbeError('pending');
-  return createZstdDecompress();
+  return coding === 'zstd' ? zlib.createZstdDecompress() : null;
 }
 
 /** Some servers send `deflate` without the header of RFC 1950, whose first byte names the method 8. */

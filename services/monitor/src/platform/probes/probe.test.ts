@@ -66,15 +66,12 @@ describe('HTTP', () => {
     expect(ports.size).toBe(2);
   });
 
-  const decoderReason = 'createZstdDecompress' in zlib ? ' (skipped: this Node.js has every decoder)' : '';
-
-  it.skipIf(decoderReason !== '')(
-    `a prober that lacks the decoder of a body has no result${decoderReason}`,
-    async () => {
-      const url = await serve((_, response) => response.writeHead(200, { 'content-encoding': 'zstd' }).end('packed'));
-      expect(await run({ url, contains: 'Welcome' })).toMatchObject({ outcome: 'pending', status: 200 });
-    },
-  );
+  it('a probe searches a body that is compressed with Zstandard', async () => {
+    const body = zlib.zstdCompressSync('Welcome');
+    const url = await serve((_, response) => response.writeHead(200, { 'content-encoding': 'zstd' }).end(body));
+    expect(await outcomeOf({ url, contains: 'Welcome' })).toBe('passed');
+    expect(await outcomeOf({ url, contains: 'Goodbye' })).toBe('content-missing');
+  });
 
   it('only the listed statuses pass', async () => {
     const origin = await serve(({ url = '' }, response) => response.writeHead(Number(url.slice(1))).end());

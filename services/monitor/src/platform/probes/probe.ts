@@ -91,7 +91,7 @@ export class Probe {
   readonly #end = new AbortController();
   /**
    * The socket to destroy when the probe ends: the TLS socket if there is TLS, otherwise the TCP socket. A TLS socket
-   * closes its TCP socket by itself. Destroying the TCP socket first, from a TLS callback, crashes Node.js 20.
+   * closes its TCP socket by itself. Destroying the TCP socket first, from a TLS callback, can crash Node.js.
    */
   #socket: Socket | null = null;
   #certificate: CertificateDates | null = null;

@@ -30,7 +30,7 @@ export function describeVote(check: ServiceCheck, { outcome, status, certificate
     notBefore: dateOf(certificate?.notBeforeMs),
     notAfter: dateOf(certificate?.notAfterMs),
   };
-  // Release 0.9.0 would take a new outcome for a failure, so a body that cannot be decoded has no outcome of its own.
+  // Only a node of 0.9.0 on an older Node.js reports this result.
   if (outcome === 'pending' && status > 0) return 'a body in Zstandard needs Node.js 22.15 or later';
   const text = outcomes[outcome].text.replaceAll(/\{(\w+)\}/g, (_, key: string) => values[key] ?? '');
   const isRedirect = outcome === 'wrong-status' && status >= 300 && status < 400 && !check.followsRedirects;

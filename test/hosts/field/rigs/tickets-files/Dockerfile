@@ -21,7 +21,7 @@ STOPSIGNAL SIGINT
 CMD ["start-postgres"]
 
 # The fault broken-release ships this stage, which lacks the npm packages.
-FROM node:24-bookworm-slim AS sources
+FROM node:26-bookworm-slim AS sources
 WORKDIR /app
 COPY app .
 USER node
