@@ -1,7 +1,9 @@
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
+import { createSecureServer } from 'node:http2';
 import { createServer as createTlsServer } from 'node:https';
-import { connect } from 'node:net';
+import { type AddressInfo, connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -180,6 +182,23 @@ describe('the route', async () => {
     expect(() => new HttpClient({ environment: { HTTPS_PROXY: 'ftp://secret@x' }, userAgent: '' })).toThrow(
       /^HTTPS_PROXY is not(?!.*secret)/,
     );
+  });
+
+  it('opens a new connection for each message, although the receiver offers HTTP/2', async () => {
+    const ports = new Set<number | undefined>();
+    const receiver = createSecureServer({ ...leaf, allowHTTP1: true }, ({ socket }, response) => {
+      ports.add(socket.remotePort);
+      response.end();
+    });
+    await once(receiver.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => void receiver.close());
+    const url = new URL(`https://127.0.0.1:${(receiver.address() as AddressInfo).port}/hook`);
+    const client = new HttpClient({ environment: {}, userAgent: '', authorities: cert });
+    onTestFinished(() => client.close());
+
+    await client.send({ url, body: '{}' });
+    await client.send({ url, body: '{}' });
+    expect(ports.size).toBe(2);
   });
 
   it('tests the line behind a proxy, and sends the receiver no request', async () => {

@@ -105,6 +105,10 @@ export class HttpClient {
             resolve(true);
             controller.abort(new Error('Only the connection was wanted.'));
           },
+          // Undici requires these handlers, although no response comes.
+          onResponseStart: () => undefined,
+          onResponseData: () => undefined,
+          onResponseEnd: () => undefined,
           onResponseError: (_controller, error: NodeJS.ErrnoException) => resolve(error.code === 'ECONNREFUSED'),
         },
       );
@@ -181,6 +185,8 @@ export class HttpClient {
       requestTls: tls,
       proxyTls: tls,
       proxyTunnel: false,
+      // HTTP/2 would keep a connection for the next request, despite `reset`.
+      allowH2: false,
     });
   }
 }
