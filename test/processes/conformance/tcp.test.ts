@@ -244,7 +244,8 @@ describe('unauthenticated TCP clients', () => {
 
   it('whose certificates take long to verify are rejected for a while, and do not lock out another source', async () => {
     const honest = await openHonestEndpoint('TCP');
-    const costly = await createCostlyChain(6);
+    // With the default, post-quantum key share, this handshake would exceed the limit of bytes first.
+    const costly = { ...(await createCostlyChain(6)), ecdhCurve: 'X25519' };
     const refused = () => counterOf(honest, 'handshakes_failed');
     const rejected = () => counterOf(honest, 'connections_dropped_handshake_cpu');
     while (rejected() === 0) {
