@@ -455,7 +455,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
       // Escape clears the search of a menu and then closes the menu, and does not also return to the present.
       await page.locator('[role=slider]').press('ArrowLeft');
       await press('Map');
-      await page.locator('[aria-label="Choose a metric"]').press('Enter');
+      await page.getByRole('button', { name: 'Choose a metric' }).press('Enter');
       await page.locator('[role=menu] input:focus').waitFor();
       await page.keyboard.press('v');
       await page.keyboard.press('Escape');

@@ -27,7 +27,8 @@ const emit = defineEmits<{ choose: [value: string]; open: [] }>();
 
 <template>
   <DropdownMenuRoot :modal="false" @update:open="(isOpen) => isOpen && emit('open')">
-    <DropdownMenuTrigger class="button trigger" :aria-label="label">
+    <DropdownMenuTrigger class="button trigger">
+      <span class="visually-hidden">{{ label }}: </span>
       <slot />
       <svg class="chevron" viewBox="0 0 10 10" width="10" height="10" aria-hidden="true">
         <path d="M2 3.5 5 6.5 8 3.5" fill="none" stroke="currentColor" stroke-width="1.4" />
