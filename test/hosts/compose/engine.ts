@@ -57,6 +57,7 @@ export class Engine {
       root=$(mktemp -d -p .); chmod 755 $root; cd $root; mkdir -p bin etc usr/local/bin; mkdir -m 1777 tmp
       cp $(command -v busybox) bin; for applet in $(busybox --list); do [ -e bin/$applet ] || ln -s busybox bin/$applet; done
       printf 'root:x:0:0::/:/bin/sh\\nnobody:x:65534:65534::/:/bin/sh\\n' >etc/passwd; printf 'root:x:0:\\nnogroup:x:65534:\\n' >etc/group
+      cp /etc/ld.so.cache etc   # finds the libraries that lie outside the standard folders
       for file in ${paths.map((path) => `"${path}"`).join(' ')}; do
         case $file in *.node) ;; *) cp -L "$file" usr/local/bin;; esac
         cp -L --parents $(ldd "$file" | grep -o '/[^ ]*') .
