@@ -8,7 +8,8 @@ const start = computed(() => (props.name.length < 1.5 * endLength ? '' : props.n
 </script>
 
 <template>
-  <span class="node-name"
+  <!-- Without the label, a screen reader would read the two parts as two words. -->
+  <span class="node-name" role="img" :aria-label="name"
     ><span class="truncate">{{ start }}</span
     ><span>{{ name.slice(start.length) }}</span></span
   >

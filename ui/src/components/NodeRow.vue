@@ -63,7 +63,7 @@ const emit = defineEmits<{ select: [] }>();
       <span class="visually-hidden">{{ state }}{{ severity === null ? '' : ', needs attention' }}</span>
     </td>
     <td class="truncate">
-      <a data-row-link class="name" :href="address" :tabindex="tabStop ? 0 : -1" :aria-label="name" @click.exact.prevent
+      <a data-row-link class="name" :href="address" :tabindex="tabStop ? 0 : -1" @click.exact.prevent
         ><NodeName :name="name"
       /></a>
       <div v-if="lastSeen !== null" class="small secondary truncate">
