@@ -1,6 +1,6 @@
 /**
  * The Kubernetes API through its official client, with the service account of the pod, or a kubeconfig outside of a cluster.
- * Bundled, the client takes 18 MiB, otherwise 67 MiB (docs/develop/decisions/kubernetes-client-in-the-bundle.md).
+ * Only the bundle leaves out the client's unused modules (docs/develop/decisions/kubernetes-client-in-the-bundle.md).
  */
 import {
   ApiException,
