@@ -5,18 +5,18 @@ import { fileURLToPath } from 'node:url';
 
 const root = join(import.meta.dirname, '..', '..');
 
-const asModuleUrl = (source: string): string => `data:text/javascript,${encodeURIComponent(source)}`;
+const registration = `import { writeSync } from 'node:fs';
+import { registerHooks } from 'node:module';
 
-/** The hooks run on a thread of their own, so they write synchronously. */
-const hooks = `import { writeSync } from 'node:fs';
-export function load(url, context, nextLoad) {
-  writeSync(1, 'loaded ' + url + '\\n');
-  return nextLoad(url, context);
-}`;
-const registration = `import { register } from 'node:module'; register(${JSON.stringify(asModuleUrl(hooks))});`;
+registerHooks({
+  load(url, context, nextLoad) {
+    writeSync(1, 'loaded ' + url + '\\n');
+    return nextLoad(url, context);
+  },
+});`;
 
 /** With these flags, Node.js prints each file that it imports. `loadedModulesIn` reads that output. */
-export const moduleLoggingFlags = ['--import', asModuleUrl(registration)];
+export const moduleLoggingFlags = ['--import', `data:text/javascript,${encodeURIComponent(registration)}`];
 
 /** Returns the imported files, relative to the root of the repository. */
 export function loadedModulesIn(output: string): string[] {
