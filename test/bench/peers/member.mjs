@@ -71,7 +71,8 @@ const commands = {
     let count = 0;
     for (let dueMs = Math.random() * intervalMs; dueMs < durationMs; dueMs += intervalMs) {
       const dueUs = startUs + 1_000 * dueMs;
-      if (dueUs > nowUs()) await sleep(Math.ceil((dueUs - nowUs()) / 1_000));
+      const waitUs = dueUs - nowUs();
+      if (waitUs > 0) await sleep(Math.ceil(waitUs / 1_000));
       // A refused message counts as lost.
       send(messageOf(bytes, dueUs)).catch(() => {});
       count += 1;
