@@ -60,7 +60,8 @@ async function onSmallDisk(context: TestContext) {
   return {
     program: { ...program, dataDir, settings: { ...program.settings, STARLING_DATA_DIR: dataDir } },
     fill: () => void spawnSync('dd', ['if=/dev/zero', `of=${filler}`, 'bs=1k']),
-    free: () => rmSync(filler),
+    // Without the filler, the disk would still be so small that the node's other files could fill it again.
+    free: () => void spawnSync('mount', ['-o', 'remount,size=64m', disk]),
   };
 }
 
