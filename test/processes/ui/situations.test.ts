@@ -441,7 +441,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
       await page.getByText('48 of 1,000 match').waitFor();
       await page.keyboard.press('ArrowDown');
       await page.keyboard.press('ArrowDown');
-      const name = await page.locator('[data-row-link]:focus').getAttribute('aria-label');
+      const name = await page.locator('[data-row-link]:focus').textContent();
       await page.keyboard.press('Enter');
       expect(await page.locator('[data-testid=node-panel] h1').innerText()).toBe(name);
       await page.keyboard.press('Escape');

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
 import { createSecureServer } from 'node:http2';
@@ -190,7 +189,7 @@ describe('the route', async () => {
       ports.add(socket.remotePort);
       response.end();
     });
-    await once(receiver.listen(0, '127.0.0.1'), 'listening');
+    await new Promise<void>((resolve) => receiver.listen(0, '127.0.0.1', resolve));
     onTestFinished(() => void receiver.close());
     const url = new URL(`https://127.0.0.1:${(receiver.address() as AddressInfo).port}/hook`);
     const client = new HttpClient({ environment: {}, userAgent: '', authorities: cert });
