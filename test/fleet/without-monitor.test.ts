@@ -51,7 +51,9 @@ it('full nodes rest beside both kinds, wait for neither, and list them as not wa
 
   const doctor = await runCommand(fleet.machine('host-1'), ['doctor']);
   expect(doctor.code).toBe(0);
-  expect(doctor.output).toContain('Watched: 4 machines, CPU on 2 machines, memory on 2 machines, disks on 2 machines');
+  expect(doctor.output).toContain(
+    'Watched: 3 machines and 1 program, CPU on 2 machines, memory on 2 machines, disks on 2 machines',
+  );
   const { gaps, isStarting } = await fleet.api('getCoverage');
   expect(isStarting).toBe(false);
   const ofBoth = gaps.filter(({ machines }) => machines.includes('sensor') || machines.includes('app'));
