@@ -19,7 +19,7 @@ export * from './first-command.js';
 export * from './gap-reasons.js';
 export * from './printed-commands.js';
 export * from './headers.js';
-export { mainMetrics } from './main-metrics.js';
+export { isOwnMetric, mainMetrics } from './main-metrics.js';
 export { describeTelemetryOnly, headlineOf, isExpected, startOf, titleOf, traitsOf } from './headline.js';
 export * from './incident-groups.js';
 export * from './incident-id.js';

@@ -10,3 +10,8 @@ export const mainMetrics = [
   'starling.network.loss_ratio',
   'starling.network.round_trip',
 ] as const;
+
+/** Returns true if a user added the metric with this name or id. */
+export function isOwnMetric(name: string): boolean {
+  return !/^(?:system|hw|starling|process|nodejs|container)\./.test(name);
+}

@@ -1,4 +1,5 @@
 /** Groups the metrics of a node as an operator thinks of a machine. */
+import { isOwnMetric } from '@starling/contract';
 
 const groups: readonly { readonly title: string; readonly pattern: RegExp }[] = [
   { title: 'CPU', pattern: /^(system\.cpu|starling\.pressure\.cpu)\b/ },
@@ -7,21 +8,17 @@ const groups: readonly { readonly title: string; readonly pattern: RegExp }[] = 
   { title: 'Network', pattern: /^(system|starling)\.network\b/ },
   { title: 'Sources', pattern: /^starling\.(source|series|user_series)\b/ },
   { title: 'Machine', pattern: /^(system|hw|starling)\./ },
-  { title: 'Starling itself', pattern: /^(process|nodejs|container)\./ },
 ];
+const itself = 'Starling itself';
 const own = 'Own metrics';
-
-/** Whether a user added the metric. */
-export function isOwnMetric(name: string): boolean {
-  return !groups.some(({ pattern }) => pattern.test(name));
-}
 
 /** The groups that are not empty, in order. Metrics that users added come first: they were added for a reason. */
 export function groupMetrics<Metric extends { readonly name: string }>(
   metrics: readonly Metric[],
 ): { readonly title: string; readonly metrics: readonly Metric[] }[] {
-  const titleOf = ({ name }: Metric) => groups.find(({ pattern }) => pattern.test(name))?.title ?? own;
-  return [own, ...groups.map(({ title }) => title)].flatMap((title) => {
+  const titleOf = ({ name }: Metric) =>
+    isOwnMetric(name) ? own : (groups.find(({ pattern }) => pattern.test(name))?.title ?? itself);
+  return [own, ...groups.map(({ title }) => title), itself].flatMap((title) => {
     const members = metrics.filter((metric) => titleOf(metric) === title);
     return members.length === 0 ? [] : [{ title, metrics: members }];
   });
