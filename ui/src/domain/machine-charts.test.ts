@@ -29,12 +29,21 @@ const about = (cause: string, metric: string) => findingOf(idOf(1), cause, { evi
 
 it('has a chart for each file system, and for every series of an own metric', () => {
   expect(drawn().map(({ title, isShare, lines }) => [title, isShare, lines.length])).toEqual([
+    ['Jobs', false, 5],
+    ['Jobs', false, 1],
     ['CPU', true, 1],
     ['Disk /', true, 1],
     ['Disk /srv', true, 1],
-    ['Jobs', false, 5],
-    ['Jobs', false, 1],
   ]);
+});
+
+it('puts more than three charts of own metrics after the charts of the machine', () => {
+  const titlesWith = (...names: string[]) =>
+    chartsOf(new Map([...metrics, ...names.map((name) => [name, metricOf(name)] as const)]), [])
+      .filter(({ lines }) => lines.length > 0)
+      .map(({ title }) => title);
+  expect(titlesWith('queue')).toEqual(['Jobs', 'Jobs', 'Queue', 'CPU', 'Disk /', 'Disk /srv']);
+  expect(titlesWith('queue', 'users')).toEqual(['CPU', 'Disk /', 'Disk /srv', 'Jobs', 'Jobs', 'Queue', 'Users']);
 });
 
 it('puts the charts that explain findings first, also for a metric that has none otherwise', () => {
@@ -43,7 +52,7 @@ it('puts the charts that explain findings first, also for a metric that has none
     drawn(findings)
       .slice(0, 3)
       .map(({ title }) => title),
-  ).toEqual(['Raid degraded', 'Disk /srv', 'CPU']);
+  ).toEqual(['Raid degraded', 'Disk /srv', 'Jobs']);
 });
 
 it('explains a forecast with the chart of the resource that runs out, and draws no chart of the time left', () => {
@@ -71,7 +80,7 @@ it('says what a machine is, and leaves out what it does not report', () => {
   expect(factsOf(node, metrics)).toEqual(['Debian 12', 'kernel 6.1', '1 CPU', 'zone b']);
   expect(
     drawn()
-      .slice(0, 3)
+      .slice(-3)
       .map((chart) => capacityOf(chart, node, metrics)),
   ).toEqual(['', '', '1.00 GiB free']);
 });

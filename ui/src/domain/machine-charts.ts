@@ -108,11 +108,13 @@ const ofReplica: readonly ChartPlan[] = [
 
 /** As many as there are colours. */
 export const maxLines = 5;
+/** Up to this many charts of a user's metrics lead the page. More would push CPU and memory off the first screen. */
+const maxLeadingCharts = 3;
 const mountpointAttribute = 'system.filesystem.mountpoint';
 
 type Metric = readonly [id: string, info: MetricInfo];
 
-/** Returns a machine's charts. Charts that explain a finding come first. */
+/** Returns a machine's charts. Charts that explain a finding come first, and then a user's few metrics. */
 export function chartsOf(
   definitions: ReadonlyMap<string, MetricInfo>,
   findings: readonly Finding[],
@@ -131,10 +133,13 @@ export function chartsOf(
   ];
   const drawn = new Set(charts.flatMap(({ lines }) => lines.flatMap(metricsOfLine)));
   const judged = new Set(findings.map(metricOf));
-  const others = metrics.filter(
-    ([id, { name }]) => !drawn.has(id) && (judged.has(id) || isOwnMetric(name) || name.startsWith('starling.check.')),
+  const own = chartsByName(metrics.filter(([id]) => isOwnMetric(id)));
+  const others = chartsByName(
+    metrics.filter(
+      ([id]) => !drawn.has(id) && !isOwnMetric(id) && (judged.has(id) || id.startsWith('starling.check.')),
+    ),
   );
-  const all = [...charts, ...chartsByName(others)];
+  const all = own.length <= maxLeadingCharts ? [...own, ...charts, ...others] : [...charts, ...own, ...others];
   const rank = (chart: Chart): number => {
     const index = findings.findIndex((finding) => explains(chart, finding));
     return index < 0 ? findings.length : index;
