@@ -255,6 +255,12 @@ export function userName(): string {
 
 export class UnknownMetricError extends CommandError {}
 
+/** For `catch`: returns null if the node has no past of the requested metric, and throws every other error. */
+export function ignoreUnknownMetric(error: unknown): null {
+  if (error instanceof UnknownMetricError) return null;
+  throw error;
+}
+
 /** A change is not saved, or nobody knows whether it was made. The change may be in force. */
 export class UnconfirmedError extends CommandError {}
 

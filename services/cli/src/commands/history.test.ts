@@ -1,7 +1,8 @@
 import { csvCell, type HistoryResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { readSince } from '../time-flags.js';
-import { askByService, formatCsv, formatHistory, listEvents } from './history.js';
+import { UnknownMetricError } from '../gateway-client.js';
+import { askByService, drawNode, formatCsv, formatHistory, listEvents } from './history.js';
 
 const cpu = { name: 'system.cpu.utilization', attributes: {}, unit: '1', type: 'gauge' as const, slow: false };
 const answer: HistoryResponse = {
@@ -89,4 +90,37 @@ it.each([
 ])('a metric whose service is %j gets a line for each %s', async (name, grouping) => {
   const ask = async (_: string, { by = 'machine' }) => ({ by, lines: [{ name }] });
   expect((await askByService({ ask } as never, { metric: 'queue_length' })).by).toBe(grouping);
+});
+
+const queue = { ...answer.series[0], metric: 'queue_length', means: [4, 7], maxima: [4, 9] };
+const withQueue = {
+  ...answer,
+  from: '2026-12-22T11:46:00Z',
+  stepSeconds: 450,
+  metrics: { ...answer.metrics, queue_length: { ...cpu, name: 'queue_length', unit: '' } },
+  series: [...answer.series, { ...queue, metric: 'system.uptime' }, queue],
+};
+const drawWith = (main: object, recent: () => object) => {
+  const ask = async (_: string, { metric }: { metric?: string }) => (metric === '*' ? recent() : main);
+  return drawNode({ ask } as never, 'node-3', undefined);
+};
+
+it('draws the own metrics of a machine below its main metrics, with their shorter period', async () => {
+  const lines = (await drawWith(answer, () => withQueue)).split('\n').filter((line) => line !== '');
+  expect(lines).toEqual([
+    'node-3 from 11:00 UTC to 12:00 UTC',
+    expect.stringMatching(/^CPU busy /),
+    'Own metrics of node-3 from 11:46 UTC to 12:01 UTC',
+    expect.stringMatching(/^queue_length .* last 7, highest 9$/),
+    'For a longer past of such a metric, add --metric NAME --by labels.',
+  ]);
+});
+
+it('draws a metric once if the first answer has it, as for a program', async () => {
+  expect((await drawWith(withQueue, () => withQueue)).match(/queue_length/g)).toHaveLength(1);
+});
+
+it('draws the main metrics of a node that has no recent value', async () => {
+  const refuse = () => Promise.reject(new UnknownMetricError('There is no history of *.'));
+  expect(await drawWith(answer, refuse)).toBe(formatHistory(answer));
 });

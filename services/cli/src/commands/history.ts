@@ -4,13 +4,14 @@ import {
   csvCell,
   type EventsResponse,
   type HistoryResponse,
+  isOwnMetric,
   knownTitle,
   printable,
   type SeriesResponse,
 } from '@starling/contract';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { queryFlags, UnknownMetricError } from '../gateway-client.js';
+import { ignoreUnknownMetric, queryFlags, UnknownMetricError } from '../gateway-client.js';
 import { jsonFlag, printResult, timeOf } from '../terminal.js';
 import { readSince } from '../time-flags.js';
 import { commandExitCodes, UsageError } from '../usage.js';
@@ -85,12 +86,16 @@ export const history = defineCommand({
       const answer = await api.ask('listSeries', { search, filter, node });
       printResult(json, answer, formatSeriesList(answer));
     } else if (shapesChart || filter !== undefined) printSeries(await askMachines(), flags);
-    else {
-      const answer = await readReplicated(api, { node, metric, from }, () =>
-        json || csv ? askMachines() : askByService(api, request),
-      );
+    else if (json || csv) {
+      const answer = await readReplicated(api, { node, metric, from }, askMachines);
       if ('lines' in answer) printSeries(answer, flags);
-      else printResult(json, answer, csv ? formatCsv(answer, trim) : formatHistory(answer, process.stdout.columns));
+      else printResult(json, answer, formatCsv(answer, trim));
+    } else if (node !== undefined && metric === undefined)
+      process.stdout.write(await drawNode(api, node, from, process.stdout.columns));
+    else {
+      const answer = await readReplicated(api, { node, metric, from }, () => askByService(api, request));
+      if ('lines' in answer) printSeries(answer, flags);
+      else process.stdout.write(formatHistory(answer, process.stdout.columns));
     }
     return commandExitCodes.done;
   },
@@ -100,6 +105,29 @@ export const history = defineCommand({
 export async function askByService(api: ApiClient, request: { metric: string }): Promise<SeriesResponse> {
   const answer = await api.ask('getSeries', { ...request, by: 'service' });
   return answer.lines.every(({ name }) => name !== '') ? answer : api.ask('getSeries', request);
+}
+
+/** Draws the main metrics of a node, and then its user's metrics, of which other nodes keep only 15 minutes. */
+export async function drawNode(
+  api: ApiClient,
+  node: string,
+  from: string | undefined,
+  terminalColumns?: number,
+): Promise<string> {
+  const main = await api.ask('getNodeHistory', { from }, node);
+  const mainCharts = formatHistory(main, terminalColumns);
+  const recent = await api.ask('getNodeHistory', { metric: '*', from: '15m' }, node).catch(ignoreUnknownMetric);
+  const series = (recent?.series ?? []).filter(
+    (one) => isOwnMetric(one.metric) && !Object.hasOwn(main.metrics, one.metric) && hasValues(one),
+  );
+  if (recent === null || series.length === 0) return mainCharts;
+  const ownCharts = formatHistory({ ...recent, series }, terminalColumns);
+  const advice = 'For a longer past of such a metric, add --metric NAME --by labels.';
+  return `${mainCharts}\nOwn metrics of ${ownCharts}\n${advice}\n`;
+}
+
+function hasValues({ means }: HistoryResponse['series'][number]): boolean {
+  return means.some((value) => value !== null);
 }
 
 /** @throws UsageError */
@@ -145,7 +173,7 @@ export function formatHistory(
   { asOf, from, stepSeconds, metrics, series }: HistoryResponse,
   terminalColumns: number = Infinity,
 ): string {
-  const drawn = series.filter(({ means }) => means.some((value) => value !== null)).sort(compareNames);
+  const drawn = series.filter(hasValues).sort(compareNames);
   const [first] = drawn;
   if (first === undefined) return 'There is no history for this period yet.\n';
   const isOneMetric = drawn.every(({ metric }) => metric === first.metric);
