@@ -107,6 +107,7 @@ describe.skipIf(skipReason !== '')(`ten pods on one machine${skipReason}`, { tim
     const starling = (command: string): Promise<string> =>
       kubectl(['--namespace', namespace, 'exec', 'starling-0', '--', 'starling', command]);
     expect(await starling('status')).toMatch(/^All 10 pods on 1 machine report\./);
+    await expect.poll(async () => (await starling('status')).match(/ [\d.]+ % +[\d.]+ MiB /g)).toHaveLength(10);
     expect(await starling('doctor')).toMatch(/^Watched: 10 pods on 1 machine$/m);
     const metrics = await httpGet(namespace, 'starling-0', '/metrics/network');
     expect(metrics).toMatch(/^process_memory_usage_bytes\{node="starling-9"/m);

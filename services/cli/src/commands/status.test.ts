@@ -6,6 +6,7 @@ import { groupFindings } from '@starling/monitor/core/causes/grouping';
 import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
 import { quietIf } from '@starling/monitor/core/findings/quiet';
 import { expect, it } from 'vitest';
+import { fetchReplicaCpu } from '../member-table.js';
 import { formatStatusOfOne } from '../status-of-one.js';
 import { formatStatus, formatTcpPeers } from './status.js';
 
@@ -174,7 +175,17 @@ it('the status of one machine gives the reason and the remedy of a note', () => 
   );
 });
 
-it('the row of a replica has the memory of its process', () => {
-  const pod = { ...node('pod-0'), labels: { 'starling.replica': 'true' }, values: { 'process.memory.usage': 2 ** 27 } };
-  expect(formatStatus({ ...answer('pod-0'), nodes: [pod] }, [], 1)).toMatch(/^pod-0 +reporting +0\.3 s +- +128 MiB /m);
+it('the row of a replica has the last CPU rate and the memory of its process', async () => {
+  const values = { 'process.cpu.time': 86.5, 'process.memory.usage': 2 ** 27 };
+  const nodes = [{ ...node('pod-0'), labels: { 'starling.replica': 'true' }, values }];
+  const ask = async () => ({ series: [{ node: id, means: [0.2, 0.012, null] }] });
+  const replicaCpu = await fetchReplicaCpu({ ask } as never, nodes);
+  expect(formatStatus({ ...answer('pod-0'), nodes }, [], 1, null, null, replicaCpu)).toMatch(
+    /^pod-0 +reporting +0\.3 s +1\.2 % +128 MiB /m,
+  );
+});
+
+it('a network of machines needs no request for the CPU of replicas', async () => {
+  const ask = () => Promise.reject(new Error('asked'));
+  expect(await fetchReplicaCpu({ ask } as never, [node('db-1')])).toEqual(new Map());
 });

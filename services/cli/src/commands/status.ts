@@ -18,19 +18,15 @@ import {
   type FindingGroup,
   findingsOwnedBy,
   firstCommandOf,
-  formatMetric,
-  formatSpan,
   type GatewayStatus,
   groupBy,
   groupByIncident,
   groupByVersion,
   headlineOf,
-  isReplica,
   nounOfMembers,
   linesOfRow,
   listOf,
   type NodesResponse,
-  type NodeSummary,
   paths,
   type PeersResponse,
   namesOfAffected,
@@ -39,7 +35,6 @@ import {
   rowsOfIncident,
   schemas,
   sortFindings,
-  stateText,
   tcpReasonTexts,
 } from '@starling/contract';
 import { findingsOf } from '@starling/monitor/status-findings';
@@ -47,6 +42,7 @@ import { runningElsewhere, withOtherSides } from '@starling/monitor/members/link
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
 import { fetchFrom, isHostFolder, queryFlags } from '../gateway-client.js';
+import { fetchReplicaCpu, formatMemberTable } from '../member-table.js';
 import { formatTable } from '../table.js';
 import { findTeam, type Team, teamFlags } from '../team-filter.js';
 import { coloured, printResult, timeOf } from '../terminal.js';
@@ -102,7 +98,10 @@ export const status = defineCommand({
       const peers = await api.ask('listPeers');
       const rows = all ? answer.nodes.length : maxRows;
       const scope = caveat ?? (hasOnlyNotes ? await fetchScope(api) : null);
-      process.stdout.write(`${formatStatus(answer, findings, rows, disagreement, scope)}${formatTcpPeers(peers)}`);
+      const replicaCpu = await fetchReplicaCpu(api, answer.nodes);
+      process.stdout.write(
+        formatStatus(answer, findings, rows, disagreement, scope, replicaCpu) + formatTcpPeers(peers),
+      );
     }
     return hasOnlyNotes && caveat === null ? commandExitCodes.done : commandExitCodes.unhealthy;
   },
@@ -146,6 +145,7 @@ export function formatStatus(
   rows: number,
   disagreement: Disagreement | null = null,
   scope: string | null = null,
+  replicaCpu: ReadonlyMap<string, number> = new Map(),
 ): string {
   const cutOff = runningElsewhere({ asOf, nodes }, disagreement);
   const agreeing = `${agreement.agreeing} of ${agreement.total} views`;
@@ -161,7 +161,7 @@ export function formatStatus(
     `${headlineOf(nodes, findings, (iso) => timeOf(iso, asOf.time))}\n`,
     scope === null ? '' : `${printable(scope)}\n`,
     ...(attention.length === 0 ? [] : ['\n', ...attention]),
-    `\n${tableOf(sorted.slice(0, rows), cutOff)}`,
+    `\n${formatMemberTable(sorted.slice(0, rows), cutOff, replicaCpu)}`,
     omitted === 0 ? '' : `... and ${omitted} more (--all shows them)\n`,
     versions === null ? '' : `\n${versions}\n`,
     `\nAnswered by the ${nounOfMembers(nodes.filter(({ id }) => id === asOf.node))} ${printable(asOf.name)} at ${printable(asOf.time)}; ${consensus}\n`,
@@ -250,36 +250,4 @@ export function formatTcpPeers({ asOf, peers }: PeersResponse): string {
       : `${printable(asOf.name)} is connected to ${printable(name ?? id)} over TCP: ${tcpReasonTexts[tcpReason]}.\n`,
   );
   return lines.join('');
-}
-
-/** @param cutOff the ids of the nodes that run on another side of a partition */
-function tableOf(nodes: readonly NodeSummary[], cutOff: ReadonlySet<string>): string {
-  const header = ['NAME', 'STATE', 'AGE', 'CPU', 'MEMORY', 'DISK', 'ID'];
-  return formatTable([header, ...nodes.map((node) => cellsOf(node, cutOff.has(node.id)))]);
-}
-
-/** A replica measures no machine, so its row has the memory of its own process. */
-function ownMemoryOf({ values }: NodeSummary): string {
-  const bytes = values['process.memory.usage'];
-  const { number, unit } = formatMetric(bytes, 'By', '');
-  return typeof bytes === 'number' ? `${number} ${unit}` : '-';
-}
-
-function cellsOf(node: NodeSummary, isCutOff: boolean): string[] {
-  const { name, ageSeconds, values, id } = node;
-  const percent = (value: number | null | undefined) =>
-    typeof value === 'number' ? `${(value * 100).toFixed(1)} %` : '-';
-  const disks = Object.entries(values).flatMap(([metric, value]) =>
-    metric.startsWith('system.filesystem.utilization{') && value !== null ? [value] : [],
-  );
-  return [
-    printable(name),
-    isCutOff ? 'cut off' : stateText(node),
-    formatSpan(ageSeconds),
-    percent(values['system.cpu.utilization']),
-    isReplica(node) ? ownMemoryOf(node) : percent(values['system.memory.utilization']),
-    // The fullest one.
-    percent(disks.length === 0 ? null : Math.max(...disks)),
-    id.slice(0, 16),
-  ];
 }
