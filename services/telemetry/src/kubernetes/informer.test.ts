@@ -100,6 +100,17 @@ describe('Informer', () => {
     expect(watches()[1]?.query.get('resourceVersion')).toBe(version);
   });
 
+  it("watches a quiet collection again and again, without the client's growing back-off", async () => {
+    start();
+    // That back-off would wait 16 s before the seventh watch, which is beyond the deadline of `eventually`.
+    for (let count = 1; count <= 7; count++) {
+      await eventually(`watch ${count} is open`, () => watches().length === count && api.watching === 1);
+      nowMs += 240_000;
+      api.end();
+    }
+    expect([lists().length, errors]).toEqual([1, []]);
+  });
+
   it.each(['event', 'status'])(
     'lists again when its version has expired, as reported by the %s, and reports objects deleted in the meantime',
     async (how) => {
