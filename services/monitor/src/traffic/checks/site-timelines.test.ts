@@ -104,6 +104,29 @@ it('a copy does not replace what a node has seen itself', () => {
   expect(timelines.spansOf('shop', at(540))).toEqual(before);
 });
 
+it.each([
+  { peers: 2, isListed: false, downFrom: 240 },
+  { peers: 2, isListed: true, downFrom: 240 },
+  { peers: 1, isListed: true, downFrom: 200 },
+])('the time off begins at second $downFrom if $peers peers saw the site work after the last save', (given) => {
+  const { availability } = countedShop();
+  availability.noteOwnSite('shop', at(200));
+  const timelines = new SiteTimelines(availability);
+  timelines.countTimeOff(at(500), at(510));
+  const verdict = { check: { id: 1, name: 'shop' }, state: 'unknown', places: [], affected: [] };
+  const list = () =>
+    timelines.update([verdict] as never, { asOf: {}, nodes: [], record: () => null } as never, {
+      monotonicMs: 0,
+      wallMs: at(510),
+    });
+  if (given.isListed) list();
+  const { allSpans } = countedShop(['shop'], [0, 240]).timelines;
+  timelines.adopt(Array(given.peers).fill(allSpans), at(510));
+  list();
+  const down = timelines.spansOf('shop', at(510)).filter(({ state }) => state === 'down');
+  expect(down.map(({ start, end }) => [Date.parse(start), Date.parse(end)])).toEqual([[at(given.downFrom), at(500)]]);
+});
+
 it('the timelines of many sites are cut to what can be stored and handed on, which is a fault of 2,000 sites', () => {
   const spans = shopAfterFault().allSpans.get('shop') ?? [];
   const all = new Map(Array.from({ length: 5_000 }, (_, i) => [`shop-${i}.example.com`, spans]));

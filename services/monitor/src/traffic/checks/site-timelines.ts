@@ -51,6 +51,8 @@ export class SiteTimelines {
   #sites = new Map<string, Site>();
   /** The spans of the sites that this node does not list yet, or has stopped listing, as while their probers are replaced. */
   readonly #unlisted = new BoundedMap<string, readonly Span[]>(maxUnlistedSites);
+  /** The time between the last two boots, by site. Each period begins at the last save, up to a minute before the stop. */
+  #timesOff: ReadonlyMap<string, Period> = new Map();
   #previous: { readonly verdicts: readonly CheckVerdict[]; readonly alarms: string; readonly atMs: number } | undefined;
   /** The timelines end at this time on the monotonic clock. */
   #countedUntilMs: number | undefined;
@@ -72,7 +74,8 @@ export class SiteTimelines {
 
   /** Shows and counts the time between two boots as down for each site that only this machine serves. Returns true if any was. */
   countTimeOff(bootAtMs: number, nowMs: number): boolean {
-    const periods = [...this.#availability.countTimeOff(bootAtMs)];
+    this.#timesOff = this.#availability.countTimeOff(bootAtMs);
+    const periods = [...this.#timesOff];
     this.adopt(
       [new Map(periods.map(([name, period]) => [name, [{ ...period, probedShare: 1, harms: new Map() }]]))],
       nowMs,
@@ -135,10 +138,23 @@ export class SiteTimelines {
         confirmed,
       );
       const site = this.#sites.get(name);
-      if (copies.length >= quorum) site?.yieldTo(confirmed);
+      if (copies.length >= quorum) {
+        site?.yieldTo(confirmed);
+        this.#correctTimeOff(name, confirmed);
+      }
       if (site !== undefined) site.timeline.inherit(spans);
       else if (spans.length > 0) this.#unlisted.set(name, filled(this.#unlisted.get(name) ?? [], spans));
     }
+  }
+
+  /** This node has only inferred its time off, so the observations of its peers replace that inference. */
+  #correctTimeOff(name: string, confirmed: readonly Span[]): void {
+    const period = this.#timesOff.get(name);
+    if (period === undefined) return;
+    const observed = confirmed.flatMap((span) => within(span, period));
+    const site = this.#sites.get(name);
+    if (site !== undefined) site.timeline.overrule(observed);
+    else this.#unlisted.set(name, filled(observed, this.#unlisted.get(name) ?? []));
   }
 
   #restore(name: string, site: Site, nowMs: number): void {
