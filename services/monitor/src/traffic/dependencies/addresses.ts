@@ -176,16 +176,20 @@ export class OwnHints {
     return known.hint.clientPorts.every((kept) => clientPorts.has(kept));
   }
 
-  /** Returns the addresses for which exactly one member has answered this node's hint. */
+  /**
+   * Returns the addresses for which exactly one member has answered this node's hint. A member answers a hint once for each
+   * client address whose connections fit, so its repeated answers count as one answer.
+   */
   resolve(
     answers: readonly (readonly [server: NodeId, match: Match])[],
   ): { address: string; server: NodeId; hint: Hint }[] {
     return [...this.#hints.values()].flatMap(({ hint, address, guess }) => {
-      const [answer, ...others] = answers.filter(
-        ([server, { port, clientPort }]) =>
-          port === hint.port && clientPort === (hint.clientPorts[0] ?? 0) && server === (guess ?? server),
+      const fitting = answers.filter(
+        ([member, { port, clientPort }]) =>
+          port === hint.port && clientPort === (hint.clientPorts[0] ?? 0) && member === (guess ?? member),
       );
-      return answer === undefined || others.length > 0 ? [] : { address, server: answer[0], hint };
+      const [server, ...others] = new Set(fitting.map(([member]) => member));
+      return server === undefined || others.length > 0 ? [] : { address, server, hint };
     });
   }
 }

@@ -68,6 +68,16 @@ describe('an edge', () => {
     expect(town.edges()).toEqual(['app (shop.service) > db:6379 working', 'busy > web:80 working']);
   });
 
+  it('is found although two clients of the server use the same port numbers', async () => {
+    const town = new Town();
+    await town.add('app-1', outgoing(2, dbAddress, 6_379, shop));
+    await town.add('app-2', outgoing(2, dbAddress, 6_379, shop));
+    await town.add('db', [listen(6_379), ...incoming(2, appAddress, 6_379), ...incoming(2, '192.0.2.3', 6_379)]);
+    await town.run(5);
+
+    expect(town.edges()).toEqual(['app-1 (shop.service) > db:6379 working', 'app-2 (shop.service) > db:6379 working']);
+  });
+
   it('follows an address that moves to another member, and ends at no member once the address leaves them', async () => {
     const town = new Town();
     const app = await town.add('app', outgoing(2, '192.0.2.50', 5_432, shop));
