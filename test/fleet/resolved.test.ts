@@ -33,6 +33,24 @@ it('a closed port that returns on the loopback address stays one incident', asyn
   expect(fleet.takeTexts(), fleet.describe()).toEqual([resolved]);
 });
 
+it('a hang of two minutes is announced before it is over', async () => {
+  const fleet = await Fleet.start({
+    warmUp: '4m',
+    machines: [
+      { name: 'app-1', isSender: true, services: [{ ...application, polls: ['db-1:5432'] }] },
+      { name: 'db-1', services: [{ ...postgresql, name: 'postgresql' }] },
+    ],
+  });
+  const database = fleet.machine('db-1').service('postgresql');
+  database.isHung = true;
+  await fleet.run('2m');
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.stringContaining('does not answer its clients')]);
+
+  database.isHung = false;
+  await fleet.run('3m');
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([resolved]);
+});
+
 it.each([
   ['hangs again is not resolved', true, 0],
   ['answers again is resolved', false, 1],

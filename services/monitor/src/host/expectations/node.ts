@@ -24,7 +24,7 @@ import {
 import { probeSettings } from '../../platform/probes/settings.js';
 import type { State } from '@starling/telemetry/feature/state';
 import { entrancesKind, hostScope } from '../../records/entrances/record.js';
-import { clientFaultOf, servedPortsKind } from '../../records/served-ports.js';
+import { clientFaultOf, portFaults, servedPortsKind } from '../../records/served-ports.js';
 import { isOverloaded } from '../../core/verdicts/overload.js';
 import { containerStops } from './endings.js';
 import { noteBlindSpot, noteRead } from '@starling/telemetry/records/blind-spots';
@@ -148,6 +148,8 @@ class OwnExpectations {
   #retirements: readonly string[];
   #savedKey: string;
   #earlyScan: Task | undefined;
+  /** The ports that failed their clients when the latest scan began, as JSON. */
+  #scannedClientFaults = '[]';
   #isScanning = false;
   #isStopped = false;
 
@@ -188,6 +190,9 @@ class OwnExpectations {
       stops = JSON.stringify(containerStops(context.machine.engine.runs));
       if (stops !== before) context.guard(() => this.lookForCause());
     });
+    context.network.onRecord(servedPortsKind, (node) => {
+      if (node === context.self.id) context.guard(() => this.#scanIfClientFaultsChanged());
+    });
     state.track(() => this.#stored());
     context.scheduler.after(0, () => this.scan());
     context.scheduler.every(scanIntervalMs, () => this.scan());
@@ -198,10 +203,26 @@ class OwnExpectations {
     const { clock, scheduler } = this.#context;
     this.#earlyScan?.cancel();
     this.#isScanning = true;
+    this.#scannedClientFaults = this.#clientFaults();
     await this.monitor.scan(clock.now().monotonicMs).finally(() => (this.#isScanning = false));
     if (this.#isStopped) return;
     this.#publishAndSave(false);
     if (this.monitor.isHurried) this.#earlyScan = scheduler.after(hurriedIntervalMs, () => this.scan());
+    this.#scanIfClientFaultsChanged();
+  }
+
+  /**
+   * Scans at once when a port begins or ceases to fail its clients. If that verdict waited for the next regular scan, it
+   * could raise an alert about a hang that is over, apart from the incident of its victims.
+   */
+  #scanIfClientFaultsChanged(): void {
+    if (this.#clientFaults() !== this.#scannedClientFaults) this.#context.scheduler.after(0, () => this.scan());
+  }
+
+  #clientFaults(): string {
+    const { network, self } = this.#context;
+    const ports = network.record(servedPortsKind, self.id)?.ports ?? [];
+    return JSON.stringify(ports.filter(({ state }) => state in portFaults));
   }
 
   /**
