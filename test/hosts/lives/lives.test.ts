@@ -65,12 +65,12 @@ describe.runIf(canMakeNamespaces).concurrent('a network of real nodes', () => {
           test.expect.stringMatching(/^No longer watched: host-1 was removed/),
         ]);
 
-      const [first, second] = hosts as Three;
-      // The exit code says that the node of 0.4.0 keeps its seeds.
-      await test
-        .expect(first.ask('seeds', 'host-11,host-12', '--dir', lan.path('operator')))
-        .rejects.toMatchObject({ code: 3, stdout: test.expect.stringContaining('until you upgrade them: host-10.') });
-      await second.until('a seed runs', ({ asOf }) => asOf.noSeedSince === undefined);
+      const [first] = hosts as Three;
+      test
+        .expect(await first.ask('seeds', 'host-11,host-12', '--dir', lan.path('operator')))
+        .toContain('The seeds are now host-11:9740 and host-12:9740.');
+      // The node of host-10 is of the last release, and takes the new seeds too.
+      for (const host of hosts) await host.until('a seed runs', ({ asOf }) => asOf.noSeedSince === undefined);
     },
   );
 
