@@ -159,6 +159,8 @@ if (runsEverything) {
   it('`npm start` takes options, and one line of shell publishes a metric', async () => {
     await runSteps(optionsWalkthrough);
     await waitForAnswer('/v1/nodes/node-3', /"backup_last_success_timestamp_seconds":\d{10}/);
+    const output = /^Own metrics of node-3 .*\n\nbackup_last_success_timestamp_seconds /m;
+    await runSteps([{ command: 'npx starling history node-3', isRepeated: true, output }]);
   });
 
   it('the rule of the tour sends a message to ntfy when the metric of the previous test is two days old', async () => {
