@@ -309,7 +309,7 @@ export const stages = [
     name: 'bench',
     isInGate: false,
     hangMinutes: 30,
-    tools: [...hostTools, 'chromium'],
+    tools: [...hostTools, 'chromium', 'serf'],
     steps: [{ files: ['test/bench/parts.long.test.ts'] }],
   },
   {

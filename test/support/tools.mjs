@@ -51,6 +51,7 @@ const tools = {
   promtool: { unpack: 'prometheus' },
   ps: { apt: 'procps' },
   'redis-server': { unpack: 'redis-server', hasLibraries: true },
+  serf: { unpack: 'serf' },
   'stress-ng': { apt: 'stress-ng' },
   traefik: { conda: 'traefik=3.7.1' },
   'traefik-3.7.13': { script: '../hosts/kubernetes/build-traefik.sh' },
