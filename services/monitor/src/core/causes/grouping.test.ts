@@ -61,6 +61,17 @@ describe('the cause of an incident', () => {
     expect(findings).toMatchObject([{ causeKey: 'network/check-down:database' }, { role: 'cause', awaitsCause: true }]);
   });
 
+  it("is awaited while one machine only suspects its DNS, because the other machines' DNS may fail too", () => {
+    const graph = graphOf({ 'check//shop': ['resolver/a/'] });
+    const causeWith = (fields: Partial<Finding>) =>
+      groupFindings([findingAbout('resolver/a/', 'dns-failing', 0, fields), down('check//shop')], graph).findings.find(
+        ({ role }) => role === 'cause',
+      );
+    expect(causeWith({ suspicion: 'early' })).toMatchObject({ cause: 'dns-failing', awaitsCause: true });
+    expect(causeWith({})).toMatchObject({ cause: 'dns-failing' });
+    expect(causeWith({})).not.toHaveProperty('awaitsCause');
+  });
+
   it('is not a shortage of memory that began days before the CPUs became busy', () => {
     const findingsAfter = (minutes: number) => [
       findingAbout('memory/a/', 'memory-pressure'),

@@ -138,9 +138,12 @@ export function groupFindings(all: readonly Finding[], graph: Graph, options: Gr
   return { findings, inhibited };
 }
 
-function mayHaveDeeperCause({ kind, subject }: Fault, hasAlertingVictim: boolean, graph: Graph): boolean {
+function mayHaveDeeperCause(fault: Fault, hasAlertingVictim: boolean, graph: Graph): boolean {
+  const { kind, subject, finding } = fault;
   const hasNeeds = subject.id !== '' && graph.needsOf(subject.id).length > 0;
-  return (kind.isSymptom === true && hasNeeds) || (kind.isTransient === true && hasAlertingVictim);
+  // One machine may merely be the first to notice a fault of all machines, whose tests of DNS end some seconds apart.
+  const mayBeEverywhere = kind.everywhere !== undefined && finding.node !== '' && isSuspicion(fault);
+  return (kind.isSymptom === true && hasNeeds) || ((kind.isTransient === true || mayBeEverywhere) && hasAlertingVictim);
 }
 
 function asVictim(
