@@ -134,8 +134,10 @@ describe.skipIf(browserSkipReason !== '')(`Two people${browserSkipReason}`, () =
       await page.getByLabel('Threshold').fill(page === kim ? '100' : '200');
     });
     await loseAnswer(kim, /policy\/edits/);
+    // The browser keeps no body of an answer that the page has abandoned, and such an answer changes nothing on the page.
     const reloaded = kim.waitForResponse(
-      async (answer) => answer.url().endsWith(paths.policy) && (await answer.text()).includes('backlog'),
+      async (answer) =>
+        answer.url().endsWith(paths.policy) && (await answer.text().catch(() => '')).includes('backlog'),
     );
     await button(kim, 'Add the rule').click();
     await Promise.all([reloaded, kim.getByText('It is unknown whether the change was made.').waitFor()]);
