@@ -63,7 +63,7 @@ describe('the cause of an incident', () => {
 
   it("is awaited while one machine only suspects its DNS, because the other machines' DNS may fail too", () => {
     const graph = graphOf({ 'check//shop': ['resolver/a/'] });
-    const causeWith = (fields: Partial<Finding>) =>
+    const causeWith = (fields: { suspicion?: 'early' }) =>
       groupFindings([findingAbout('resolver/a/', 'dns-failing', 0, fields), down('check//shop')], graph).findings.find(
         ({ role }) => role === 'cause',
       );
