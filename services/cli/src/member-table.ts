@@ -1,19 +1,18 @@
 /** The table of the members in `starling status`. A replica measures no machine, so its row describes its own process. */
 import { formatMetric, formatSpan, isReplica, type NodeSummary, printable, stateText } from '@starling/contract';
 import type { ApiClient } from './api-client.js';
-import { ignoreUnknownMetric } from './gateway-client.js';
 import { formatTable } from './table.js';
 
 const processCpu = 'process.cpu.time';
 
 /**
  * Returns the share of one CPU that each process has used last, by node id. The list of nodes has only the totals of
- * CPU time, so the rates come from the history.
+ * CPU time, so the rates come from the history. The status is shown without them if the history cannot be read.
  */
 export async function fetchReplicaCpu(api: ApiClient, nodes: readonly NodeSummary[]): Promise<Map<string, number>> {
   if (!nodes.some((node) => isReplica(node) && processCpu in node.values)) return new Map();
   const query = { metric: processCpu, from: '1m', step: '15s' };
-  const answer = await api.ask('getHistory', query).catch(ignoreUnknownMetric);
+  const answer = await api.ask('getHistory', query).catch(() => null);
   const rates = (answer?.series ?? []).flatMap(({ node, means }) => {
     const rate = means.findLast((mean) => mean !== null);
     return rate === undefined ? [] : [[node, rate] as const];

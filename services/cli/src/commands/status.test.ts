@@ -5,7 +5,7 @@ import { Graph } from '@starling/monitor/core/causes/graph';
 import { groupFindings } from '@starling/monitor/core/causes/grouping';
 import { kindOf } from '@starling/monitor/core/findings/finding-kinds';
 import { quietIf } from '@starling/monitor/core/findings/quiet';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { fetchReplicaCpu } from '../member-table.js';
 import { formatStatusOfOne } from '../status-of-one.js';
 import { formatStatus, formatTcpPeers } from './status.js';
@@ -186,6 +186,16 @@ it('the row of a replica has the last CPU rate and the memory of its process', a
 });
 
 it('a network of machines needs no request for the CPU of replicas', async () => {
-  const ask = () => Promise.reject(new Error('asked'));
+  const ask = vi.fn();
   expect(await fetchReplicaCpu({ ask } as never, [node('db-1')])).toEqual(new Map());
+  expect(ask).not.toHaveBeenCalled();
+});
+
+it('the row of a replica has a dash for the CPU if the history cannot be read', async () => {
+  const nodes = [{ ...node('pod-0'), labels: { 'starling.replica': 'true' }, values: { 'process.cpu.time': 86.5 } }];
+  const ask = () => Promise.reject(new Error('503 Service Unavailable'));
+  const replicaCpu = await fetchReplicaCpu({ ask } as never, nodes);
+  expect(formatStatus({ ...answer('pod-0'), nodes }, [], 1, null, null, replicaCpu)).toMatch(
+    /^pod-0 +reporting +0\.3 s +- /m,
+  );
 });
