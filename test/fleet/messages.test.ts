@@ -76,7 +76,9 @@ it('the alert about a service ends when its ephemeral host leaves', async () => 
   fleet.takeTexts();
   fleet.machine('host-3').node.leave();
   await fleet.run('1m');
-  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^No longer reported, since host-3 .* has left for good/)]);
+  expect(fleet.takeTexts()).toEqual([
+    expect.stringMatching(/^No longer reported, since host-3 .* has left the network/),
+  ]);
 });
 
 it('a silence for a check mutes its outage and is itself no news, but a new mute sends one message', async () => {

@@ -275,7 +275,7 @@ story(
     fleet.machine('host-5').files.write(`${textFileFolder}/backup.prom`, 'backup_failed 1\n');
     await expectMessages([/backup/]);
     fleet.machine('host-5').node.leave();
-    await expectMessages([/host-5 was removed from Starling, because it has left for good/]);
+    await expectMessages([/host-5 was removed from Starling, because it has left the network/]);
   },
 );
 

@@ -147,7 +147,8 @@ const beginnings = {
 /** Each text completes a sentence whose subject is a machine. */
 const removalTexts: Readonly<Record<Removal, string>> = {
   forgotten: 'was removed from Starling, because it was forgotten',
-  left: 'was removed from Starling, because it has left for good',
+  // A replica leaves at every shutdown, and nobody knows yet whether a pod of its name will return.
+  left: 'was removed from Starling, because it has left the network',
   revoked: 'was removed from Starling, because it was revoked',
   replaced: 'has a successor of the same name, as after a reinstallation',
 };
