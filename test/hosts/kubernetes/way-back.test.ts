@@ -77,9 +77,9 @@ class Application {
     else await kubectl(['--namespace', namespace, 'apply', '-f', '-'], manifestOf(name, release));
   }
 
-  /** Waits until the rollout is over, and the site has worked, or has failed, for some time. */
-  async settle(works: boolean, forMs = 0): Promise<void> {
-    let sinceMs = Infinity;
+  /** Waits until the rollout is over, and the site has worked, or has failed, for some time and for some probes. */
+  async settle(works: boolean, forMs = 0, probeCount = 1): Promise<void> {
+    const timesMs: number[] = [];
     await waitUntil(
       `${this.#name} ${works ? 'works' : 'fails'}`,
       async () => {
@@ -91,8 +91,10 @@ class Application {
         const hasPassed = (await run('kubectl', ['get', '--raw', path])).status === 0;
         this.#probes.note(hasPassed, startMs, Date.now());
         const isOver = workload.revisionHistory?.isOfTemplate === true && !workload.isRollingOut && workload.ready > 0;
-        sinceMs = isOver && hasPassed === works ? Math.min(sinceMs, Date.now()) : Infinity;
-        return Date.now() - sinceMs >= forMs ? null : `the probe has ${hasPassed ? 'passed' : 'failed'}`;
+        if (isOver && hasPassed === works) timesMs.push(Date.now());
+        else timesMs.length = 0;
+        const isSettled = timesMs.length >= probeCount && Date.now() - Math.min(...timesMs) >= forMs;
+        return isSettled ? null : `the probe has ${hasPassed ? 'passed' : 'failed'}`;
       },
       120_000,
     );
@@ -122,7 +124,8 @@ it.concurrent.for(histories.flatMap((history) => ['kubectl', 'helm'].map((tool) 
   async ({ name, releases, tool }, { expect }) => {
     const application = new Application(`${tool}-${name}`, tool === 'helm');
     await application.deploy('1');
-    await application.settle(true, 10_000);
+    // A revision counts as good only if it has outlasted the longest pause between probes, which grows on a busy machine.
+    await application.settle(true, 10_000, 10);
     for (const release of releases) {
       await application.deploy(release);
       // Two rollouts within five seconds count as reports of one round of the watchers, and so as one change.
