@@ -66,6 +66,16 @@ it('pods have no value of their machine, are not counted as machines, and leave 
   expect(fleet.takeTexts()).toEqual(matching(/^Critical: pod-2 is missing.*\nTry first: kubectl get pods .*=pod-2\n/));
 });
 
+it('a process that is killed on a machine for lack of memory is reported by its node, and by no pod', async () => {
+  const names = ['node-1', 'pod-0', 'pod-1', 'pod-2'];
+  const fleet = await start(names.map((name) => pod(name, 'node-1')));
+  // The pods share the kernel, and so its count of kills.
+  for (const name of names) fleet.machine(name).counters.oomKills += 1;
+  await fleet.run('3m');
+  expect(fleet.sentences()).toEqual(matching(/^node-1: Processes killed/));
+  expect(fleet.takeTexts()).toEqual(matching(/^Warning: node-1 ran out of memory/));
+});
+
 it('pods that stop together do not miss each other when fewer of them return, but do after a power cut', async () => {
   const names = ['pod-0', 'pod-1', 'pod-2'];
   const fleet = await start(names.map((name) => pod(name, 'node-1')));

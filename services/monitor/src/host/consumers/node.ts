@@ -10,6 +10,8 @@
  * save traffic, a node publishes its top consumers and its list of services (services.ts) only while a user is
  * looking at that node.
  */
+import { isReplica } from '@starling/contract';
+import type { Reading } from '@starling/telemetry/feature/feature';
 import { noteBlindSpot } from '@starling/telemetry/records/blind-spots';
 import type { Feature } from '../../core/feature/feature.js';
 import type { Needs } from '../../core/feature/needs.js';
@@ -65,6 +67,11 @@ export const consumersFeature: Feature<typeof settings, Needs<'rule' | 'isWatche
     const notices = isEnabled
       ? []
       : [unmeasuredReading('consumers', offReasons[consumers === 'auto' ? 'auto' : 'false'])];
+    // The kernel counts the kills of the whole machine, which a replica does not measure.
+    const killReadings = (): Reading[] =>
+      isReplica({ labels: context.self.labels() })
+        ? []
+        : monitor.readings(clock.now(), 1_000 * (rule('out-of-memory')?.overSeconds ?? defaultKillSeconds));
     let published: TopConsumers | null = null;
     // The workloads of a Kubernetes machine have their own pages, and the nodes of a demo share one machine.
     const listsServices = machine.host.system.container !== 'pod' && machine.host.system.ownAddress === undefined;
@@ -106,12 +113,7 @@ export const consumersFeature: Feature<typeof settings, Needs<'rule' | 'isWatche
         publish(consumersKind, (published = top));
         if (listsServices) guard(() => publishServices(context, monitor.services(), top.measuredMs, history));
       },
-      readings: () => [
-        ...monitor.readings(clock.now(), 1_000 * (rule('out-of-memory')?.overSeconds ?? defaultKillSeconds)),
-        ...monitor.throttlingReadings(),
-        ...(units?.readings() ?? []),
-        ...notices,
-      ],
+      readings: () => [...killReadings(), ...monitor.throttlingReadings(), ...(units?.readings() ?? []), ...notices],
       explainCondition: (_rule, { name, attributes: { unit = '', resource } }, hasBegun) => {
         if (name === failedUnitMetric) return units?.explain(unit);
         if (name === 'starling.time_left' && resource === 'memory') return monitor.explainGrowth();
