@@ -76,6 +76,25 @@ it('a process that is killed on a machine for lack of memory is reported by its 
   expect(fleet.takeTexts()).toEqual(matching(/^Warning: node-1 ran out of memory/));
 });
 
+it('a pod that returns under another kernel may have moved, so only the node of a machine reports a reboot', async () => {
+  const fleet = await start(['node-1', 'pod-0', 'pod-1'].map((name) => pod(name, 'node-1')));
+  for (const name of ['node-1', 'pod-0']) fleet.machine(name).reboot();
+  await fleet.run('3m');
+  const { changes } = await fleet.api('listChanges');
+  expect(changes.filter(({ type }) => type === 'boot').map(({ name }) => name)).toEqual(['node-1']);
+});
+
+it('the return of a pod under another kernel is not explained by a reboot', async () => {
+  const fleet = await start(['pod-0', 'pod-1', 'pod-2'].map((name, index) => pod(name, `node-${index}`)));
+  fleet.machine('pod-2').cutPower();
+  await fleet.run('2m');
+  fleet.machine('pod-2').boot();
+  await fleet.run('3m');
+  const texts = fleet.takeTexts();
+  expect(texts).toEqual(matching(/^Critical: pod-2 is missing/, /^Resolved: pod-2 is back/));
+  expect(texts.join()).not.toContain('reboot');
+});
+
 it('pods that stop together do not miss each other when fewer of them return, but do after a power cut', async () => {
   const names = ['pod-0', 'pod-1', 'pod-2'];
   const fleet = await start(names.map((name) => pod(name, 'node-1')));

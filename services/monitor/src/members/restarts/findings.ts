@@ -1,5 +1,13 @@
 /** Derives from a node's restarts whether it is in a crash loop, and why it was absent. */
-import { factsOf, type Finding, formatRoundSpan, formatSpan, type NodeStatus, startMsOf } from '@starling/contract';
+import {
+  factsOf,
+  type Finding,
+  formatRoundSpan,
+  formatSpan,
+  isReplica,
+  type NodeStatus,
+  startMsOf,
+} from '@starling/contract';
 import { isAbsence } from '../../core/findings/finding-kinds.js';
 import { type FinderView, type FindingDraft, withText } from '../../core/findings/finder.js';
 import { findRestartLoop } from '../../core/findings/restart-loop.js';
@@ -43,7 +51,7 @@ export function crashLoopFindings({
  */
 export function withReasonOfReturn(
   finding: Finding,
-  node: Pick<NodeStatus, 'incarnation'> | undefined,
+  node: Pick<NodeStatus, 'incarnation' | 'labels'> | undefined,
   restarts: readonly Restart[] | undefined,
 ): Finding {
   if (!isAbsence(finding) || finding.cause === 'crash-loop' || node === undefined) return finding;
@@ -51,6 +59,8 @@ export function withReasonOfReturn(
   const boots = restarts?.filter(({ isAfterBoot, atMs }) => isAfterBoot && atMs > startMsOf(finding));
   const last = boots?.at(-1) ?? restarts?.at(-1);
   const hasKeptRunning = node.incarnation === factsOf(finding).incarnation;
+  // A replica cannot tell a reboot from a move to another machine.
+  if (!hasKeptRunning && isReplica(node) && last?.isAfterBoot === true) return finding;
   const reason = hasKeptRunning ? 'the node had not restarted' : last && describeRestart(last);
   if (reason === undefined) return finding;
   return withText(

@@ -92,8 +92,12 @@ describe('the log of runs', () => {
 it('a resolved absence says whether the node had restarted, if that is known', () => {
   const missing = findingOf('b', 'missing', { evidence: { incarnation: 4 } });
   const reboot = crashes([0], { isAfterCrash: false, isAfterBoot: true });
-  expect(withReasonOfReturn(missing, { incarnation: 5 }, reboot).sentence).toBe('b: missing (the machine rebooted)');
-  expect(withReasonOfReturn(missing, { incarnation: 4 }, reboot).text).toBe('missing (the node had not restarted)');
-  expect(withReasonOfReturn(missing, { incarnation: 5 }, undefined)).toBe(missing);
-  expect(withReasonOfReturn(findingOf('b', 'cpu-busy'), { incarnation: 5 }, reboot).text).toBe('cpu-busy');
+  expect(withReasonOfReturn(missing, { incarnation: 5, labels: {} }, reboot).sentence).toBe(
+    'b: missing (the machine rebooted)',
+  );
+  expect(withReasonOfReturn(missing, { incarnation: 4, labels: {} }, reboot).text).toBe(
+    'missing (the node had not restarted)',
+  );
+  expect(withReasonOfReturn(missing, { incarnation: 5, labels: {} }, undefined)).toBe(missing);
+  expect(withReasonOfReturn(findingOf('b', 'cpu-busy'), { incarnation: 5, labels: {} }, reboot).text).toBe('cpu-busy');
 });

@@ -14,7 +14,7 @@
  * If several machines have the same fault, the finding also says what sets them apart from the healthy machines, such
  * as their kernel version (shared-facts.ts).
  */
-import type { Finding } from '@starling/contract';
+import { type Finding, isReplica } from '@starling/contract';
 import { readBoolean, setting } from '@starling/runtime';
 import { scanIntervalMs } from '@starling/telemetry/machine/machine';
 import {
@@ -59,6 +59,8 @@ export const changesFeature: Feature<typeof settings, Needs<'policy' | 'rule' | 
     const state = await context.state(journalFile);
     const stored = state.loaded ?? emptyObserverState;
     const { bootId, kernel, system } = readSystemFacts(machine);
+    // A replica that starts under another kernel may only have moved to another machine.
+    const bootFacts = isReplica({ labels: self.labels() }) ? { bootId: '', kernel: '' } : { bootId, kernel };
     const workloads = new RunningWorkloads(machine);
     const watched = watchedParts(context.settings.expectations, machine);
     const readLists = (ports: Lists['ports'] = null): Lists | undefined => {
@@ -78,8 +80,7 @@ export const changesFeature: Feature<typeof settings, Needs<'policy' | 'rule' | 
       {
         machine,
         facts: () => ({
-          bootId,
-          kernel,
+          ...bootFacts,
           name: self.name,
           version: self.version,
           policy: context.policy()?.version ?? '',
