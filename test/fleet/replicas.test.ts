@@ -84,15 +84,33 @@ it('a pod that returns under another kernel may have moved, so only the node of 
   expect(changes.filter(({ type }) => type === 'boot').map(({ name }) => name)).toEqual(['node-1']);
 });
 
-it('the return of a pod under another kernel is not explained by a reboot', async () => {
+it('the return of a pod under another kernel is explained by a move or a reboot, in the chat and the timelines', async () => {
   const fleet = await start(['pod-0', 'pod-1', 'pod-2'].map((name, index) => pod(name, `node-${index}`)));
   fleet.machine('pod-2').cutPower();
   await fleet.run('2m');
   fleet.machine('pod-2').boot();
   await fleet.run('3m');
-  const texts = fleet.takeTexts();
-  expect(texts).toEqual(matching(/^Critical: pod-2 is missing/, /^Resolved: pod-2 is back/));
-  expect(texts.join()).not.toContain('reboot');
+  const reason = 'it moved, or its machine rebooted without a shutdown';
+  expect(fleet.takeTexts()).toEqual(
+    matching(/^Critical: pod-2 is missing/, new RegExp(`^Resolved: pod-2 is back .*: ${reason}`)),
+  );
+  const { events: recorded } = await fleet.api('listEvents');
+  const observed = fleet.machine('pod-0').node.api?.view.timeline() ?? [];
+  for (const events of [recorded, observed]) {
+    const texts = events.map(({ text }) => text).filter((text) => text.includes('reboot'));
+    expect(texts).toEqual(matching(new RegExp(`^pod-2 .* again: ${reason}`)));
+  }
+});
+
+it('a pod that keeps returning under another kernel does not blame one machine', async () => {
+  const fleet = await start(['pod-0', 'pod-1', 'pod-2'].map((name, index) => pod(name, `node-${index}`)));
+  for (let crashes = 0; crashes < 3; crashes++) {
+    fleet.machine('pod-2').cutPower();
+    await fleet.run('20s');
+    fleet.machine('pod-2').boot();
+    await fleet.run('1m');
+  }
+  expect(fleet.sentences()).toEqual(matching(/^pod-2: the pod keeps crashing/));
 });
 
 it('pods that stop together do not miss each other when fewer of them return, but do after a power cut', async () => {

@@ -1,4 +1,5 @@
 /** The wire format in which a node lists its recent restarts, and whether a crash or a reboot preceded each. */
+import { isReplica, type Labelled } from '@starling/contract';
 import { Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from './record-kind.js';
 
@@ -51,7 +52,9 @@ export const restartsKind: RecordKind<readonly Restart[]> = {
   },
 };
 
-export function describeRestart({ isAfterCrash, isAfterBoot }: Restart): string {
-  if (isAfterBoot) return `the machine rebooted${isAfterCrash ? ' without a shutdown' : ''}`;
-  return `only the node restarted${isAfterCrash ? ', after a crash' : ''}`;
+export function describeRestart({ isAfterCrash, isAfterBoot }: Restart, node: Labelled): string {
+  if (!isAfterBoot) return `only the node restarted${isAfterCrash ? ', after a crash' : ''}`;
+  // A replica sees only that it runs under another kernel, so it cannot tell a reboot from a move.
+  const event = isReplica(node) ? 'it moved, or its machine rebooted' : 'the machine rebooted';
+  return isAfterCrash ? `${event} without a shutdown` : event;
 }

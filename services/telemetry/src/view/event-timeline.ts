@@ -1,4 +1,4 @@
-import { type Absence, type NodeStatus, timeOf, type TimelineEvent } from '@starling/contract';
+import { type Absence, type Labelled, type NodeStatus, timeOf, type TimelineEvent } from '@starling/contract';
 import { ClockSteps } from '../machine/clock-steps.js';
 import { describeRestart, type Restart } from '../records/restarts.js';
 import type { EngineEvent, MemberState, NodeId, Now, RejectionReason } from '@starling/gossip';
@@ -74,10 +74,11 @@ export class EventTimeline {
    */
   addStateChange(
     event: Extract<EngineEvent, { type: 'member-changed' }>,
-    { absence, missingSince, stopReason }: Pick<NodeStatus, 'absence' | 'missingSince' | 'stopReason'>,
+    status: Pick<NodeStatus, 'absence' | 'labels' | 'missingSince' | 'stopReason'>,
     now: Now,
     restart?: Restart,
   ): void {
+    const { absence, missingSince, stopReason } = status;
     const name = this.displayName(event.origin);
     const [type, sentence] =
       missingSince === undefined
@@ -86,14 +87,14 @@ export class EventTimeline {
             'failed',
             `${name} has been missing since ${timeOf(missingSince, new Date(now.wallMs).toISOString())}`,
           ] as const);
-    const reason = restart === undefined ? stopReasonTexts[stopReason ?? ''] : describeRestart(restart);
+    const reason = restart === undefined ? stopReasonTexts[stopReason ?? ''] : describeRestart(restart, status);
     const text = reason === undefined ? `${sentence}.` : `${sentence}: ${reason}.`;
     this.add(type, event.origin, absence === undefined ? text : `${text} ${describeAbsence(absence)}`, now);
   }
 
   /** Adds the event for a node that restarted before its absence was noticed. */
-  addRestart(node: NodeId, restart: Restart, now: Now): void {
-    this.add('joined', node, `${this.displayName(node)} started again: ${describeRestart(restart)}.`, now);
+  addRestart(node: Labelled & { readonly id: NodeId }, restart: Restart, now: Now): void {
+    this.add('joined', node.id, `${this.displayName(node.id)} started again: ${describeRestart(restart, node)}.`, now);
   }
 
   /**

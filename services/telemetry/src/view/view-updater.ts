@@ -189,7 +189,7 @@ export class ViewUpdater {
     // Add a "restarted" event to the timeline only if the node never appeared to be down. If it did appear down, the
     // event for its return already mentions the restart.
     const restart = node.state === 'alive' && !this.anomalies.isKeyShared(origin) ? node.takeRestart() : undefined;
-    if (restart !== undefined) this.#table.timeline.addRestart(origin, restart, now);
+    if (restart !== undefined) this.#table.timeline.addRestart(node, restart, now);
     const hasNewState = event.kinds.includes(conditionsKind.number) || node.records.unreadable !== unreadableBefore;
     this.#table.notifyChanged(origin, isDescribed ? 'description' : hasNewState ? 'state' : 'record');
   }

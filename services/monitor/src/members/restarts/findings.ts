@@ -4,8 +4,8 @@ import {
   type Finding,
   formatRoundSpan,
   formatSpan,
-  isReplica,
   type NodeStatus,
+  nounOfMembers,
   startMsOf,
 } from '@starling/contract';
 import { isAbsence } from '../../core/findings/finding-kinds.js';
@@ -59,9 +59,7 @@ export function withReasonOfReturn(
   const boots = restarts?.filter(({ isAfterBoot, atMs }) => isAfterBoot && atMs > startMsOf(finding));
   const last = boots?.at(-1) ?? restarts?.at(-1);
   const hasKeptRunning = node.incarnation === factsOf(finding).incarnation;
-  // A replica cannot tell a reboot from a move to another machine.
-  if (!hasKeptRunning && isReplica(node) && last?.isAfterBoot === true) return finding;
-  const reason = hasKeptRunning ? 'the node had not restarted' : last && describeRestart(last);
+  const reason = hasKeptRunning ? 'the node had not restarted' : last && describeRestart(last, node);
   if (reason === undefined) return finding;
   return withText(
     finding,
@@ -82,11 +80,12 @@ function findLoop(crashes: readonly Restart[], nowMs: number): readonly Restart[
   return loop && crashes.filter(({ atMs }) => loop.includes(atMs));
 }
 
-function loopFinding({ id, state }: NodeStatus, name: string, crashes: readonly Restart[]): FindingDraft {
+function loopFinding(node: NodeStatus, name: string, crashes: readonly Restart[]): FindingDraft {
+  const { id, state } = node;
   const times = crashes.map(({ atMs }) => atMs);
   const [firstMs, lastMs] = [Math.min(...times), Math.max(...times)];
   const isOfMachine = crashes.every(({ isAfterBoot }) => isAfterBoot);
-  const subject = isOfMachine ? 'the machine' : 'the Starling process';
+  const subject = isOfMachine ? `the ${nounOfMembers([node])}` : 'the Starling process';
   const count = `${crashes.length} restarts in ${formatSpan((lastMs - firstMs) / 1_000)}`;
   return {
     subject: id,

@@ -2,7 +2,7 @@
  * Derives the timeline events for a node's stops and starts from its published history, so that every node shows the
  * same events.
  */
-import { printable, type TimelineEvent } from '@starling/contract';
+import { type Labelled, printable, type TimelineEvent } from '@starling/contract';
 import type { Incident } from '../../history/format/recap.js';
 import { describeRestart, type Restart } from '../../records/restarts.js';
 
@@ -18,10 +18,11 @@ const startToleranceMs = 10_000;
  * Returns the timeline events for a node's stops and starts. `outages` are the periods in which the node did not run.
  */
 export function lifecycleEvents(
-  { id, name }: { readonly id: string; readonly name: string },
+  node: Labelled & { readonly id: string; readonly name: string },
   outages: readonly Incident[],
   restarts: readonly Restart[],
 ): TimelineEvent[] {
+  const { id, name } = node;
   const events: TimelineEvent[] = [];
   const add = (type: TimelineEvent['type'], atMs: number, sentence: string): void =>
     void events.push({ type, node: id, name, time: new Date(atMs).toISOString(), text: printable(sentence) });
@@ -34,7 +35,7 @@ export function lifecycleEvents(
     const change = version === '' || version === text ? '' : `, with version ${text} instead of ${version}`;
     version = text;
     const restart = restartAt(untilMs, restarts);
-    const reason = restart === undefined ? '' : `: ${describeRestart(restart)}`;
+    const reason = restart === undefined ? '' : `: ${describeRestart(restart, node)}`;
     if (type === 'lost') add('recovered', untilMs, `${name} is running again${change}${reason}.`);
     else add('joined', untilMs, `${name} ${isFirstStart ? 'joined' : 'started again'}${change}${reason}.`);
   }
