@@ -9,7 +9,9 @@ incident(
   'the gateway shows a death and a full disk beyond a partition, and leaves only a node that has failed',
   async () => {
     // The far hosts must be peers. A node without peers considers nobody failed, and only a peer witnesses a death.
-    const settings = { STARLING_CONNECTION_RATIO: '1' };
+    // Random walks can miss a host for minutes, so host-4 is a seed too, which every other host dials.
+    const seeds = [1, 2, 4].map((number) => `198.18.0.${number}:9740`);
+    const settings = { STARLING_CONNECTION_RATIO: '1', STARLING_SEEDS: seeds.join() };
     const fleet = await TestHosts.start({ hosts: 6, senders: [], settings });
     const fallback = async () => (await fleet.get<GatewayStatus>(paths.gateway))?.fallback;
 
